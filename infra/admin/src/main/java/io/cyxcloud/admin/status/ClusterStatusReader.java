@@ -2,6 +2,7 @@ package io.cyxcloud.admin.status;
 
 import static io.cyxcloud.admin.status.StatusSource.await;
 
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
 import io.cyxcloud.admin.status.core.Backlog;
@@ -96,11 +97,11 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** Backlogs do not affect the verdict, so they delay it no longer than this. */
     private static final Duration BACKLOG_WAIT = Duration.ofMillis(500);
 
-    private record Metadata(
-            StateCounts counts,
-            PurgeClient purgeClient,
-            int chunkPartitions,
-            int objectPartitions) {}
+    /** The chunks are counted even if the first object partition does not respond. */
+    private static final Duration LAYOUT_WAIT = Duration.ofMillis(500);
+
+    /** The clients, and the brokers' partition count when they were opened. */
+    private record Metadata(StateCounts counts, PurgeClient purgeClient, int partitionCount) {}
 
     private record Folded(
             List<RepairInFlight> repairs,
@@ -136,6 +137,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final StatusSource<LogRedundancy> replicas;
     private final StatusSource<List<Alert>> brokerDisks;
     private final StatusSource<Metadata> metadata;
+    private final StatusSource<LayoutRow> layouts;
     private final StatusSource<List<Alert>> partitionAlerts;
     private final StatusSource<Count> chunks;
     private final StatusSource<StoredTotals> stored;
@@ -200,9 +202,10 @@ public final class ClusterStatusReader implements AutoCloseable {
                     return new Connection<>(() -> diskAlerts(disks), disks::close);
                 });
         this.metadata = source(this::connectMetadata);
-        this.partitionAlerts = query(ClusterStatusReader::partitionAlerts);
+        this.layouts = query(from -> from.counts().layout());
+        this.partitionAlerts = query(this::partitionAlerts);
         this.chunks = query(this::count);
-        this.stored = query(ClusterStatusReader::stored);
+        this.stored = query(this::stored);
         this.pending = query(this::pendingPurges);
         this.queues =
                 Map.of(
@@ -211,14 +214,14 @@ public final class ClusterStatusReader implements AutoCloseable {
                                         from.counts()
                                                 .backlog(
                                                         MetadataTable.OBJECTS,
-                                                        from.objectPartitions())),
+                                                        partitionCount(from))),
                         Backlog.Kind.GARBAGE,
                                 query(from ->
                                         from.counts()
                                                 .backlog(
                                                         MetadataTable.CHUNKS,
-                                                        from.chunkPartitions())),
-                        Backlog.Kind.REPLICATION, query(ClusterStatusReader::unreplicated));
+                                                        partitionCount(from))),
+                        Backlog.Kind.REPLICATION, query(this::unreplicated));
         this.drains = source(this::connectDrains);
     }
 
@@ -349,7 +352,7 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     private Connection<Optional<Long>> connectDrains()
             throws ExecutionException, InterruptedException {
-        int partitionCount = metadata.start().get().chunkPartitions();
+        Metadata from = metadata.start().get();
         long sinceMs = System.currentTimeMillis() - REPAIR_LOOKBACK.toMillis();
         var commands = new EventFeed(kafka, Map.of(Topics.MEMBERSHIP_COMMANDS, sinceMs));
         return new Connection<>(
@@ -359,15 +362,16 @@ public final class ClusterStatusReader implements AutoCloseable {
                             backlogs.apply(report);
                         }
                     });
-                    return backlogs.drainBytes(nodes.map(), partitionCount);
+                    return backlogs.drainBytes(nodes.map(), partitionCount(from));
                 },
                 commands::closeIdle);
     }
 
-    private static long unreplicated(Metadata from) {
+    private long unreplicated(Metadata from) throws ExecutionException, InterruptedException {
+        int count = layouts.start().get().count();
         return from.counts().jobs(JobKind.REPLICATION.id("")).stream()
                 .mapToLong(job ->
-                        from.counts().unreplicated(job.spec().bucket(), from.objectPartitions()))
+                        from.counts().unreplicated(job.spec().bucket(), count))
                 .sum();
     }
 
@@ -477,10 +481,8 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     private Connection<Metadata> connectMetadata() throws InterruptedException {
         try (BrokerLink link = new BrokerLink(brokers())) {
-            Map<Topic<?>, Integer> partitions = link.partitionCounts();
-            int chunkPartitions = partitions.getOrDefault(Topics.PLACEMENTS, 0);
-            int objectPartitions = partitions.getOrDefault(Topics.OBJECT_COMMANDS, 0);
-            if (chunkPartitions == 0 || objectPartitions == 0) {
+            int count = link.partitionCounts().getOrDefault(Topics.OBJECT_COMMANDS, 0);
+            if (count == 0) {
                 throw new IllegalStateException("the broker does not list the topics");
             }
             CloseableStack clients = new CloseableStack();
@@ -488,10 +490,17 @@ public final class ClusterStatusReader implements AutoCloseable {
                     new Metadata(
                             clients.add(ProcessContext.stateCounts(config, patience)),
                             clients.add(ProcessContext.purges(config, patience)),
-                            chunkPartitions,
-                            objectPartitions);
+                            count);
             return new Connection<>(() -> opened, clients::close);
         }
+    }
+
+    /** Returns the number of partitions of each kind, with those that a growth is filling. */
+    private int partitionCount(Metadata from) throws InterruptedException {
+        return await(layouts.start(), System.nanoTime() + LAYOUT_WAIT.toNanos())
+                .or(layouts::last)
+                .map(LayoutRow::targetCount)
+                .orElse(from.partitionCount());
     }
 
     private static LogRates rates(RecordRates offsets) {
@@ -506,10 +515,9 @@ public final class ClusterStatusReader implements AutoCloseable {
         return disks.read().stream().flatMap(disk -> disk.alert().stream()).toList();
     }
 
-    private static List<Alert> partitionAlerts(Metadata from) {
-        List<Alert> alerts =
-                new ArrayList<>(
-                        from.counts().alerts(from.objectPartitions(), from.chunkPartitions()));
+    private List<Alert> partitionAlerts(Metadata from) throws InterruptedException {
+        int count = partitionCount(from);
+List<Alert> alerts = new ArrayList<>(from.counts().alerts(count, count));
         for (JobRow job : from.counts().jobs(JobKind.REPLICATION.id(""))) {
             alerts.addAll(Trouble.alerts(job, System.currentTimeMillis()));
         }
@@ -519,7 +527,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private Count count(Metadata from) throws ExecutionException, InterruptedException {
         ClusterMap layout = map.start().get();
         long startMs = System.currentTimeMillis();
-        var counted = from.counts().chunks(from.chunkPartitions(), layout.disks());
+        var counted = from.counts().chunks(partitionCount(from), layout.disks());
         return new Count(counted.counts(), counted.recounting(), startMs, layout.epoch());
     }
 
@@ -528,16 +536,17 @@ public final class ClusterStatusReader implements AutoCloseable {
                 && System.currentTimeMillis() - count.atMs() < COUNT_AGE_MS_MAX;
     }
 
-    private static StoredTotals stored(Metadata from) {
-        StoredSize total = from.counts().objects(from.objectPartitions());
-        return new StoredTotals(from.counts().buckets(), total.objectCount(), total.sizeBytes());
+    private StoredTotals stored(Metadata from) throws ExecutionException, InterruptedException {
+        LayoutRow layout = layouts.start().get();
+StoredSize total = from.counts().objects(layout.count());
+        return new StoredTotals(from.counts().buckets(), total.objectCount(), total.sizeBytes(), layout);
     }
 
     private PendingPurges pendingPurges(Metadata from)
             throws ExecutionException, InterruptedException {
         PurgeState purges = feed.start().get().purges();
         return PendingPurges.of(
-                from.purgeClient().pending(from.objectPartitions(), 1, false),
+                from.purgeClient().pending(layouts.start().get().count(), 1, false),
                 purges,
                 config.history().purgeDeadline().toMillis(),
                 System.currentTimeMillis());

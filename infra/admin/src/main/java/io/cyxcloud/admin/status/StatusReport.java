@@ -1,5 +1,10 @@
 package io.cyxcloud.admin.status;
 
+import io.cyxcloud.admin.status.core.StoredTotals;
+import io.cyxcloud.admin.status.core.LogRates;
+import java.util.Optional;
+import io.cyxcloud.backup.growth.core.GrowthPlan;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
@@ -24,6 +29,8 @@ import java.util.stream.Collectors;
 public final class StatusReport {
     private static final int BAR_WIDTH = 30;
     private static final int DISKS_SHOWN_MAX = 10;
+    private static final long PARTITION_OBJECTS_MAX = 50_000_000;
+    private static final long PARTITION_COMMANDS_PER_SECOND_MAX = 5_000;
     private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 
     private StatusReport() {}
@@ -56,6 +63,7 @@ public final class StatusReport {
                             status.stored().objectCount(),
                             status.stored().bucketCount(),
                             size(status.stored().sizeBytes())));
+            partitions(status.stored(), status.rates()).ifPresent(text -> line(out, "partitions", text));
         }
         PendingPurges purges = status.purges();
         if (purges != null && purges.count() > 0) {
@@ -118,6 +126,29 @@ public final class StatusReport {
                 .skip(1)
                 .map(reason -> "- " + reason + "\n")
                 .collect(Collectors.joining("", verdict.state() + ": " + worst + "\n", ""));
+    }
+
+    /** Describes the growth that the first object partition's layout shows, if any. */
+    public static Optional<String> growth(LayoutRow layout) {
+        String growing = "growing to " + layout.targetCount() + ": ";
+        return switch (layout.phase()) {
+            case STABLE -> Optional.empty();
+            case COPYING, CLEARING, ADOPTING -> Optional.of(growing + "copying rows");
+            case SEALED, SWITCHED -> Optional.of(growing + "switching, while writes wait");
+            case PRUNING -> Optional.of(growing + "deleting the old copies of rows");
+        };
+    }
+
+    /** Describes a growth, or advises one. */
+    static Optional<String> partitions(StoredTotals stored, LogRates rates) {
+        int count = stored.layout().count();
+        boolean isBusy =
+                stored.objectCount() > count * PARTITION_OBJECTS_MAX
+                        || rates.objectCommands() > count * PARTITION_COMMANDS_PER_SECOND_MAX;
+        return growth(stored.layout())
+                .or(() -> isBusy && !GrowthPlan.targets(count).isEmpty()
+                        ? Optional.of(count + ", which is few for this load. Consider 'cyxcloud topics grow'.")
+                        : Optional.empty());
     }
 
     private static void disks(StringBuilder out, String label, List<DiskStatus> disks) {

@@ -108,8 +108,7 @@ class CheckpointIT {
                         new CheckpointContext(
                                 log,
                                 process.kafka(),
-                                process.foregroundLog(),
-                                files,
+                                process.foregroundLog(), () -> OptionalLong.of(0), files,
                                 directory.resolve("sort"),
                                 this::scanSavedImage,
                                 _ -> {});

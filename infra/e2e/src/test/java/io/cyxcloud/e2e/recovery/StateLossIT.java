@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.OptionalLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.checkpoint.CheckpointContext;
 import io.cyxcloud.backup.checkpoint.CheckpointLoop;
@@ -123,8 +124,7 @@ class StateLossIT {
                                 new CheckpointContext(
                                         config.log(),
                                         process.kafka(),
-                                        process.foregroundLog(),
-                                        files,
+                                        process.foregroundLog(), () -> OptionalLong.of(0), files,
                                         sortDir,
                                         LiveRows.NONE,
                                         _ -> {}),

@@ -2,6 +2,12 @@ package io.cyxcloud.kafka.broker;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.stream.IntStream;
+import org.apache.kafka.image.TopicImage;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -24,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Amends two kinds of request before a replica's controller decides them. Thread-safe.
  *
  * <ul>
- *   <li>A new topic is placed on the voters. The replication factors of Kafka's own topics and of
+ *   <li>A new partition is placed on the voters. The replication factors of Kafka's own topics and of
  *       Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
  *   <li>A broker that returns with its directory keeps its right to lead. It starts only after it
  *       has compared its files with the other replicas and fetched what it had lost. Kafka would
@@ -38,6 +44,7 @@ final class ControllerPolicy implements InvocationHandler {
 
     private static final Method REGISTER_BROKER = methodFor(BrokerRegistrationRequestData.class);
     private static final Method CREATE_TOPICS = methodFor(CreateTopicsRequestData.class);
+    private static final Method CREATE_PARTITIONS = methodFor(CreatePartitionsTopic.class);
 
     private final Controller controller;
     private final ReplicaServer server;
@@ -69,6 +76,11 @@ final class ControllerPolicy implements InvocationHandler {
         if (method.equals(CREATE_TOPICS)) {
             argument(arguments, CreateTopicsRequestData.class).topics().forEach(this::place);
         }
+        if (method.equals(CREATE_PARTITIONS)) {
+            for (Object topic : argument(arguments, List.class)) {
+                placeAdded((CreatePartitionsTopic) topic);
+            }
+        }
         try {
             return method.invoke(controller, arguments);
         } catch (InvocationTargetException e) {
@@ -80,13 +92,19 @@ final class ControllerPolicy implements InvocationHandler {
     private static Method methodFor(Class<?> request) {
         List<Method> methods =
                 Stream.of(Controller.class.getMethods())
-                        .filter(method -> List.of(method.getParameterTypes()).contains(request))
+                        .filter(method -> Stream.of(method.getGenericParameterTypes()).anyMatch(type -> isOrHolds(type, request)))
                         .toList();
         if (methods.size() != 1) {
             throw new LinkageError(
                     "unsupported version of Kafka: " + request + " is used by " + methods);
         }
         return methods.getFirst();
+    }
+
+    private static boolean isOrHolds(Type type, Class<?> request) {
+        return type instanceof ParameterizedType list
+                ? List.of(list.getActualTypeArguments()).contains(request)
+                : type.equals(request);
     }
 
     private static <T> T argument(Object @Nullable [] arguments, Class<T> type) {
@@ -110,9 +128,24 @@ final class ControllerPolicy implements InvocationHandler {
                 });
     }
 
+    private List<Integer> voters() {
+        return server.metadata().brokers().stream().filter(server::isVoter).toList();
+    }
+
+    private void placeAdded(CreatePartitionsTopic topic) {
+        List<Integer> voters = voters();
+        TopicImage existing = server.metadata().image().topics().getTopic(topic.name());
+        if (existing != null && topic.assignments() == null && topic.count() <= PARTITIONS_MAX) {
+            topic.setAssignments(
+                    IntStream.range(existing.partitions().size(), topic.count())
+                            .mapToObj(index -> owner.assignment(voters, index))
+                            .map(brokers -> new CreatePartitionsAssignment().setBrokerIds(brokers))
+                            .toList());
+        }
+    }
+
     private void place(CreatableTopic topic) {
-        List<Integer> voters =
-                server.metadata().brokers().stream().filter(server::isVoter).toList();
+        List<Integer> voters = voters();
         int partitionCount = topic.numPartitions() == -1 ? 1 : topic.numPartitions();
         if (voters.isEmpty()
                 || !topic.assignments().isEmpty()

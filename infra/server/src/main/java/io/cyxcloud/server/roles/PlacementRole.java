@@ -1,5 +1,9 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.placement.api.MetadataRoute;
+import java.util.function.Supplier;
+import io.cyxcloud.placement.client.routing.HttpRoute;
+import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.admin.quarantine.QuarantineScanner;
 import io.cyxcloud.backup.archive.ArchiveReaders;
 import io.cyxcloud.backup.archive.FileArchive;
@@ -73,6 +77,7 @@ final class PlacementRole {
             CyxConfig config,
             ProcessContext context,
             PlacementService service,
+            GrowthLoop growth,
             ClusterFiles files,
             CloseableStack parts)
             throws IOException {
@@ -80,8 +85,7 @@ final class PlacementRole {
                 new CheckpointContext(
                         config.log(),
                         context.kafka(),
-                        context.foregroundLog(),
-                        files,
+                        context.foregroundLog(), growth::stableSinceMs, files,
                         config.machine().metadataDir().resolve("sort"),
                         service.liveRows(),
                         CheckpointMeters.written(parts.add(context.meters())));
@@ -154,8 +158,10 @@ final class PlacementRole {
                     parts.add(ClusterFiles.open(config, context, context.metadata(config)));
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
+            Supplier<MetadataRoute> routes = () -> new HttpRoute(List.of(endpoint), placementConfig.tls());
+            GrowthLoop growth = parts.add(new GrowthLoop(config.kafka(), context, routes, service::isLeader));
             if (config.log().checkpoints()) {
-                startCheckpoints(name, config, context, service, files, parts);
+                startCheckpoints(name, config, context, service, growth, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
                 var _ = CheckpointMeters.written(parts.add(context.meters()));

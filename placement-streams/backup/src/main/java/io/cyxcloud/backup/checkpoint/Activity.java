@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Periodic work that backs off after failures and remembers the last one. Not thread-safe. */
-final class Activity {
+public final class Activity {
     private static final Logger LOG = LoggerFactory.getLogger(Activity.class);
     private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
 
@@ -17,7 +17,7 @@ final class Activity {
     private static final long WARN_AFTER_MS = 60_000;
 
     /** The work. */
-    interface Work {
+    public interface Work {
         void run() throws IOException, InterruptedException;
     }
 
@@ -35,14 +35,14 @@ final class Activity {
      *
      * @param description completes "cannot ..."
      */
-    Activity(String description, Duration delay, Duration interval, Duration backoffMax) {
+    public Activity(String description, Duration delay, Duration interval, Duration backoffMax) {
         this.description = description;
         this.interval = interval;
         this.backoffMax = backoffMax;
         this.nextNs = System.nanoTime() + delay.toNanos();
     }
 
-    boolean isDue() {
+    public boolean isDue() {
         return System.nanoTime() - nextNs >= 0;
     }
 
@@ -53,7 +53,7 @@ final class Activity {
     }
 
     /** Runs the work, and returns whether it succeeded. */
-    boolean run(Work work) throws InterruptedException {
+    public boolean run(Work work) throws InterruptedException {
         long startNs = System.nanoTime();
         try {
             work.run();

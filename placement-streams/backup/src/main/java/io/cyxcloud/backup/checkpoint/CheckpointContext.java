@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.checkpoint;
 
+import java.util.function.Supplier;
+import java.util.OptionalLong;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -14,6 +16,7 @@ import java.util.function.LongConsumer;
 /**
  * What the checkpoint leader works with. It owns none of it.
  *
+ * @param stableSinceMs a Unix time since which the partition count has not been growing, if any
  * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened, and the
  *     offsets of a baseline that is being written
  * @param liveRows read only if no checkpoint covers the beginning of a changelog
@@ -23,6 +26,7 @@ public record CheckpointContext(
         LogConfig config,
         KafkaAccess kafka,
         EventLog log,
+        Supplier<OptionalLong> stableSinceMs,
         ClusterFiles files,
         Path tempDirectory,
         LiveRows liveRows,

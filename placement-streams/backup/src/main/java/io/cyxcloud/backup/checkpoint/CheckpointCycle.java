@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveWriter;
 import io.cyxcloud.backup.format.LogBackup;
@@ -214,10 +215,13 @@ final class CheckpointCycle {
         CheckpointManifest parent = newest().orElse(null);
         Map<TopicPartition, StoreImage> base = bases.find(parent);
         steps.open();
-        Cuts cuts = Cuts.take(context.kafka(), admin, topics);
+        Cuts cuts = topics.offsets().betweenBarriers(() -> Cuts.take(context.kafka(), admin, topics));
 
         progress.enter(CheckpointStage.CLAIM);
         StepManifest step = steps.write();
+        if (Offsets.byPartition(step.endOffsets()).size() != topics.exported().size()) {
+            throw new OperatorException("the partition count has changed");
+        }
 
         CheckpointManifest manifest;
         abandoned = step.number();

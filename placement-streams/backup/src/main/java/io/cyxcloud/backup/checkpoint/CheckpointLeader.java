@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.events.topic.Topics;
+import java.util.OptionalLong;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
@@ -105,9 +107,12 @@ public final class CheckpointLeader implements AutoCloseable {
     /**
      * Waits up to half a second for a request, and then does the work that is due.
      *
-     * @return false if the log was replaced, which ends this term
+     * @return false if the log was replaced or has more partitions, which ends this term
      */
     public boolean poll() throws InterruptedException {
+        if (hasGrown()) {
+            return false;
+        }
         if (requests.poll()) {
             checkpointing.hurry();
         }
@@ -161,6 +166,11 @@ public final class CheckpointLeader implements AutoCloseable {
         topics.applySettings(context.schedule());
     }
 
+    /** See {@link CheckpointContext#stableSinceMs}. */
+    public OptionalLong stableSinceMs() {
+        return context.stableSinceMs().get();
+    }
+
     /** Returns the latest status. Thread-safe. */
     public CheckpointStatus status() {
         return status;
@@ -200,6 +210,13 @@ public final class CheckpointLeader implements AutoCloseable {
         if (!isLeader.getAsBoolean()) {
             throw new OperatorException("this instance no longer leads");
         }
+        if (hasGrown()) {
+            throw new OperatorException("the partition count has changed");
+        }
+    }
+
+    private boolean hasGrown() {
+        return context.log().partitionCount(Topics.OBJECT_COMMANDS) > topics.of(Topics.OBJECT_COMMANDS).size();
     }
 
     private void publish(String newActivity) throws InterruptedException {

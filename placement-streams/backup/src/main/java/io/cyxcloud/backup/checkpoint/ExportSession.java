@@ -140,8 +140,10 @@ public final class ExportSession implements AutoCloseable {
         // The copy is extended up to a later step, so that the recovery point never moves back.
         StepManifest at = export.runAlways();
         try (LogReader reader = LogExport.reader(kafka)) {
-            reader.seek(Offsets.byPartition(newer.get().endOffsets()));
+            Map<TopicPartition, Long> starts = Offsets.byPartition(newer.get().endOffsets());
             Map<TopicPartition, Long> ends = Offsets.byPartition(at.endOffsets());
+            ends.keySet().forEach(added -> starts.putIfAbsent(added, 0L));
+            reader.seek(starts);
             List<BackupFile> later =
                     DataFiles.copy(reader, ends, backup, at.number(), _ -> {}, () -> {});
             var _ = copy(newer.get(), at.number(), at.endOffsets(), later, shareable());
@@ -321,7 +323,7 @@ public final class ExportSession implements AutoCloseable {
         int count =
                 checkpoint
                         .endOffsets()
-                        .getOrDefault(Topics.OBJECT_COMMANDS.baseName(), List.of())
+                        .getOrDefault(Topics.WITH_INITIAL_COUNT.baseName(), List.of())
                         .size();
         for (int partition = 0; partition < count; partition++) {
             archived.add(new FileArchive(cluster).end(topic, partition));

@@ -35,6 +35,14 @@ public final class FoldCommits {
             throws InterruptedException {
         Admin admin = Admin.create(kafka.with(Map.of()));
         try {
+            awaitEvents(admin, kind);
+        } finally {
+            admin.close(Duration.ZERO);
+        }
+    }
+
+    /** Like {@link #awaitEvents(KafkaAccess, AggregateKind)}, with an open client. */
+    public static void awaitEvents(Admin admin, AggregateKind kind) throws InterruptedException {
             CausalEndOffsets offsets = new CausalEndOffsets(admin);
             Map<TopicPartition, Long> ends =
                     offsets.endOffsets(
@@ -45,9 +53,6 @@ public final class FoldCommits {
                         "metadata has not committed its latest events; run 'cyxcloud status', and try again");
             }
             var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
-        } finally {
-            admin.close(Duration.ZERO);
-        }
     }
 
     /**

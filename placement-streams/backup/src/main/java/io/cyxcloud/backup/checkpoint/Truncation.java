@@ -191,7 +191,9 @@ final class Truncation {
      * @param olderMs the time up to which the older checkpoint is erased
      */
     void onRemoved(KeptCheckpoints<TopicPartition> kept, long olderMs) {
-        if (!hasOrphans && olderMs > purgedBeforeMs && pending.size() < PENDING_MAX) {
+        // During a growth, a row that one partition has removed can remain in another.
+        boolean wasStable = olderMs >= context.stableSinceMs().get().orElse(Long.MAX_VALUE);
+        if (wasStable && !hasOrphans && olderMs > purgedBeforeMs && pending.size() < PENDING_MAX) {
             Map<TopicPartition, Long> limits = new HashMap<>(kept.older().startOffsets());
             limits.keySet().retainAll(topics.withObjectData());
             pending.put(olderMs, limits);

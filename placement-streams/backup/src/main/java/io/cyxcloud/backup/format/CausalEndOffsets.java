@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.format;
 
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.backup.format.core.ExportOrder;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -27,6 +28,14 @@ public final class CausalEndOffsets {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
+    /** More than the barriers that follow each other closely. */
+    private static final int ATTEMPTS_MAX = 20;
+
+    /** Reads offsets of several partitions. */
+    public interface Reading<T> {
+        T read() throws InterruptedException;
+    }
+
     private final Admin admin;
 
     public CausalEndOffsets(Admin admin) {
@@ -35,6 +44,26 @@ public final class CausalEndOffsets {
 
     /** Returns the exclusive end offset of each exported partition. */
     public Map<TopicPartition, Long> snapshot() throws InterruptedException {
+        return betweenBarriers(this::readInOrder);
+    }
+
+    /**
+     * Repeats a reading until it spans no barrier. A growth of the partition count appends one
+     * before each step, because its steps on different partitions depend on each other.
+     */
+    public <T> T betweenBarriers(Reading<T> reading) throws InterruptedException {
+        var barriers = List.of(new TopicPartition(Topics.LOG_INTEGRITY.name(), 0));
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            var before = endOffsets(barriers, IsolationLevel.READ_UNCOMMITTED);
+            T result = reading.read();
+            if (before.equals(endOffsets(barriers, IsolationLevel.READ_UNCOMMITTED))) {
+                return result;
+            }
+        }
+        throw new OperatorException("the partition count is changing; try again");
+    }
+
+    private Map<TopicPartition, Long> readInOrder() throws InterruptedException {
         Map<String, Integer> counts = partitionCounts();
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (List<Topic<?>> group : ExportOrder.groups()) {

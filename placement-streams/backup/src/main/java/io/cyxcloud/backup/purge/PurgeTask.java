@@ -86,10 +86,7 @@ public final class PurgeTask implements LeaderTask {
 
     @Override
     public void reset() {
-        if (purge != null) {
-            purge.close();
-            purge = null;
-        }
+        abandonPass();
         if (context != null) {
             context.metadata().close();
             context = null;
@@ -99,9 +96,24 @@ public final class PurgeTask implements LeaderTask {
         nextNs = System.nanoTime();
     }
 
+    private void abandonPass() {
+        if (purge != null) {
+            purge.close();
+            purge = null;
+        }
+    }
+
     /** Returns the pause before the next call, in ms. */
     private long advance(CheckpointLeader leader, PurgeState state)
             throws IOException, InterruptedException {
+        // A growth could copy rows to where a pass has already been.
+        if (leader.stableSinceMs().isEmpty()) {
+            abandonPass();
+            if (state.isRequested() && state.requestOffset() > finishedOffset) {
+                publish("the growth of the partition count");
+            }
+            return 0;
+        }
         if (purge == null) {
             List<PurgesResponse> purges = context().pending(false);
             var pending =

@@ -1,5 +1,8 @@
 package io.cyxcloud.placement.client;
 
+import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
@@ -121,6 +124,11 @@ public final class StateCounts implements AutoCloseable {
                 .map(size)
                 .mapToLong(StoredSize::objectCount)
                 .sum();
+    }
+
+    /** Returns the first object partition's layout, which has the cluster's partition count. */
+    public LayoutRow layout() {
+        return client.query(new FindLayout(0), LayoutResponse.class, Deadline.in(deadline)).layout();
     }
 
     /**

@@ -387,7 +387,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         return new FoldLimits(
                 rules.membership(),
                 GarbageLimits.DEFAULT,
-                log.partitionCount(Topics.OBJECT_COMMANDS),
+                log.partitionCount(Topics.WITH_INITIAL_COUNT),
                 log.partitionCount(Topics.PLACEMENTS),
                 partition -> sendIdleTick(log, partition),
                 new KafkaEmittedOffsets(this::liveBrokers),

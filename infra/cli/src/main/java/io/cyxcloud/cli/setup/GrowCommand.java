@@ -1,0 +1,105 @@
+package io.cyxcloud.cli.setup;
+
+import io.cyxcloud.backup.growth.GrowingTopics;
+import java.util.concurrent.Callable;
+import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.backup.growth.core.GrowthPlan;
+import java.util.List;
+import java.util.Map;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.runtime.config.CyxConfig;
+import org.apache.kafka.clients.admin.Admin;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.admin.status.StatusReport;
+import io.cyxcloud.runtime.error.OperatorException;
+import java.time.Duration;
+import io.cyxcloud.placement.client.StateCounts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Adds partitions on the brokers, and follows the metadata leader as it fills them. */
+@Command(
+        name = "grow",
+        description = "Raise the number of metadata partitions while the cluster serves.",
+        footer = {
+            "Reads continue, and writes wait for a few seconds near the end. It cannot be undone.",
+            "The growth continues if the command is interrupted. Run it again to wait for the end."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields
+final class GrowCommand implements Callable<Integer> {
+    /** Long enough for a restart of the only server. */
+    private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    @Spec private CommandSpec spec;
+
+    @Parameters(paramLabel = "COUNT", description = "The current count times a power of two, at most " + GrowthPlan.PARTITIONS_MAX + ".")
+    private int count;
+
+    @Option(names = "--yes", description = "Skip the confirmation.")
+    private boolean yes;
+
+    @Mixin private BrokerOptions broker;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CyxConfig config = broker.awaitCluster("topics");
+        try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
+            start(BrokerLink.access(config.kafka()), metadata.layout());
+            follow(metadata);
+            return 0;
+        } catch (LogUnavailableException | MetadataUnavailableException e) {
+            throw new OperatorException(e.getMessage() + ". Check 'cyxcloud status', and run this command again", e);
+        }
+    }
+
+    private void start(KafkaAccess kafka, LayoutRow layout) throws InterruptedException {
+        if (!IntegrityView.read(kafka).isIntact()) {
+            throw new OperatorException("the log has lost records; run 'cyxcloud recover' first");
+        }
+        if (count != layout.targetCount()) {
+            if (layout.phase() != GrowthPhase.STABLE) {
+                throw new OperatorException("wait for the growth to %d partitions to end".formatted(layout.targetCount()));
+            }
+            List<Integer> targets = GrowthPlan.targets(layout.count());
+            if (!targets.contains(count)) {
+                throw new OperatorException(
+                        "the partition count is %d, and %s"
+                                .formatted(layout.count(), targets.isEmpty() ? "cannot grow further" : "can grow only to one of " + targets));
+            }
+            if (!yes && !Terminal.confirm("Grow from %d to %d partitions for good".formatted(layout.count(), count))) {
+                throw new OperatorException("nothing was changed");
+            }
+        }
+        try (Admin admin = Admin.create(kafka.with(Map.of()))) {
+            GrowingTopics.growTo(admin, count);
+        }
+    }
+
+    private void follow(StateCounts metadata) throws InterruptedException {
+        String shown = "";
+        LayoutRow layout = metadata.layout();
+        while (layout.phase() != GrowthPhase.STABLE || layout.count() < count) {
+            String progress = StatusReport.growth(layout).orElse("waiting for the new partitions to open");
+            if (!progress.equals(shown)) {
+                Terminal.print(spec, progress);
+                shown = progress;
+            }
+            Thread.sleep(POLL_INTERVAL);
+            layout = metadata.layout();
+        }
+        Terminal.print(spec, "the partition count is " + layout.count());
+    }
+}
