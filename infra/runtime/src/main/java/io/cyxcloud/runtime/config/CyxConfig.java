@@ -77,8 +77,7 @@ public record CyxConfig(
                     @Range(min = 1, max = 9)
                     int replicationFactor,
             @Doc(
-                            "number of partitions of the topics keyed by object or stream, 1 on a server; cannot be changed"
-                                    + " once the topics exist")
+                            "initial number of partitions of the topics keyed by object or stream, 1 on a server; 'cyxcloud topics grow' raises it later")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int partitions,

@@ -1,5 +1,7 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.runtime.log.BrokerDisk;
+import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.MetadataRoute;
 import java.util.function.Supplier;
 import io.cyxcloud.placement.client.routing.HttpRoute;
@@ -109,6 +111,12 @@ final class PlacementRole {
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 
+    private static List<BrokerDisk> logDisks(CyxConfig config, ProcessContext context) throws InterruptedException {
+        try (var disks = new BrokerDisks(config.kafka().withBrokers(context.kafka().bootstrapServers()))) {
+            return disks.read();
+        }
+    }
+
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
@@ -159,7 +167,7 @@ final class PlacementRole {
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             Supplier<MetadataRoute> routes = () -> new HttpRoute(List.of(endpoint), placementConfig.tls());
-            GrowthLoop growth = parts.add(new GrowthLoop(config.kafka(), context, routes, service::isLeader));
+            GrowthLoop growth = parts.add(new GrowthLoop(context, routes, () -> logDisks(config, context), service::isLeader));
             if (config.log().checkpoints()) {
                 startCheckpoints(name, config, context, service, growth, files, parts);
             } else {

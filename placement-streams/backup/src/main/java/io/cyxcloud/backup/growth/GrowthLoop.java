@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.growth;
 
+import io.cyxcloud.runtime.log.BrokerDisk;
+import java.util.List;
 import io.cyxcloud.placement.api.MetadataRoute;
 import java.util.function.Supplier;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -26,6 +28,11 @@ public final class GrowthLoop implements AutoCloseable {
     /** Short, because writes may be paused. */
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(4);
 
+    /** Reads the brokers' free space. The copy waits while it is low. */
+    public interface LogDisks {
+        List<BrokerDisk> read() throws InterruptedException;
+    }
+
     /** A count that was in use at a Unix time. */
     private record Stable(int count, long sinceMs) {}
 
@@ -37,10 +44,10 @@ public final class GrowthLoop implements AutoCloseable {
     private volatile Stable stable;
 
     /** Starts the thread. A cluster that has never grown opens no route and no other client. */
-    public GrowthLoop(CyxConfig.Kafka config, ProcessContext process, Supplier<MetadataRoute> routes, BooleanSupplier isLeader) {
+    public GrowthLoop(ProcessContext process, Supplier<MetadataRoute> routes, LogDisks disks, BooleanSupplier isLeader) {
         this.log = process.foregroundLog();
         this.isLeader = isLeader;
-        this.sessions = () -> new GrowthSession(config, process.kafka(), routes.get());
+        this.sessions = () -> new GrowthSession(process.kafka(), routes.get(), disks);
         this.initial = new Stable(log.partitionCount(Topics.WITH_INITIAL_COUNT), 0);
         this.stable = initial;
         thread.start(this::run);

@@ -17,7 +17,6 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import org.apache.kafka.clients.admin.Admin;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.time.Duration;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
@@ -29,13 +28,13 @@ import io.cyxcloud.runtime.log.BrokerDisk;
 /** The clients of one {@link GrowthDriver}. Blocking and not thread-safe. */
 final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
     private static final String CLIENT_ID = "cyxcloud-growth";
-    private static final Duration SPACE_CHECK_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration SPACE_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final CloseableStack parts = new CloseableStack();
     private final RetryingQueryClient queries;
     private final Admin admin;
     private final LogIdentity identity;
-    private final BrokerDisks disks;
+    private final GrowthLoop.LogDisks disks;
 
     /** Not the process's producer, whose buffer the pages would take from clients. */
     private final EventLog log;
@@ -43,11 +42,11 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
     private long nextSpaceCheckNs = System.nanoTime();
 
     /** Takes ownership of the route. */
-    GrowthSession(CyxConfig.Kafka config, KafkaAccess kafka, MetadataRoute route) {
+    GrowthSession(KafkaAccess kafka, MetadataRoute route, GrowthLoop.LogDisks disks) {
+this.disks = disks;
         try {
             queries = parts.add(new RetryingQueryClient(route));
             log = parts.add(new EventLog(kafka, CLIENT_ID, EventLog.Limits.LOW_LATENCY));
-            disks = parts.add(new BrokerDisks(config.withBrokers(kafka.bootstrapServers())));
             admin = Admin.create(kafka.withShortTimeout().with(Map.of("client.id", CLIENT_ID)));
             identity = new LogIdentity(kafka.withShortTimeout(), admin);
         } catch (RuntimeException e) {
@@ -91,8 +90,8 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
     public void requireLogSpace() throws InterruptedException {
         if (System.nanoTime() - nextSpaceCheckNs >= 0) {
             for (BrokerDisk disk : disks.read()) {
-                if (disk.alert().filter(Alert::critical).isPresent()) {
-                    throw new OperatorException("a disk of the log is full; run 'cyxcloud status'");
+                if (disk.isLow()) {
+                    throw new OperatorException(disk.finding());
                 }
             }
             nextSpaceCheckNs = System.nanoTime() + SPACE_CHECK_INTERVAL.toNanos();
