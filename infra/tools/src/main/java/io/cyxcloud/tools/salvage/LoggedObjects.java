@@ -1,5 +1,7 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.placement.object.GrowthTables;
+import java.util.BitSet;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -142,14 +144,21 @@ final class LoggedObjects {
                     new BucketTables(open(plan, MetadataTable.BUCKETS, 0, limits, commands, opened))
                             .names();
         }
-        for (int p = 0; p < objectPartitions; p++) {
-            try (CloseableStack opened = new CloseableStack()) {
-                collect(
-                        new StoredVersions(
-                                open(plan, MetadataTable.OBJECTS, p, limits, commands, opened)),
-                        names);
-            }
-        }
+        BitSet collected = new BitSet();
+for (int p = 0; p < objectPartitions; p = collected.nextClearBit(p + 1)) {
+try (CloseableStack opened = new CloseableStack()) {
+Rows stored = open(plan, MetadataTable.OBJECTS, p, limits, commands, opened);
+int count = new GrowthTables(stored, p, limits.objectPartitionCount()).layout().count();
+if (count == 0) {
+throw new IOException("object partition " + p + " has not received its rows");
+}
+collect(new StoredVersions(stored), names);
+// In a growth, a parent has its children's keys until it takes the new count.
+for (int child = p + count; child < objectPartitions; child += count) {
+collected.set(child);
+}
+}
+}
     }
 
     private static String input(MetadataTable table) {
