@@ -91,7 +91,9 @@ final class BucketDeletion {
             Deadline deadline) {
         List<FenceResult> fenceResults = fence(bucket, deletion, deadline);
         boolean allResponded = fenceResults.stream().allMatch(FenceResult::responded);
-        boolean empty = fenceResults.stream().allMatch(FenceResult::empty);
+        boolean empty =
+                fenceResults.stream().allMatch(FenceResult::empty)
+                        && fenceResults.stream().mapToLong(FenceResult::inheritedCount).sum() == 0;
         if (allResponded && empty) {
             return commands.execute(
                     new FinishBucketDeletion(
@@ -137,13 +139,14 @@ final class BucketDeletion {
             ObjectReply reply =
                     commands.execute(new FenceBucket(newId(), bucket, deletion), number, deadline);
             return switch (reply) {
-                case PartitionFenced(boolean empty) -> new FenceResult(number, true, empty);
+                case PartitionFenced(boolean empty, long inheritedCount) ->
+                        new FenceResult(number, true, empty, inheritedCount);
                 case ObjectWritten _, ObjectAccepted _, ObjectRejected _ ->
                         throw new IllegalStateException(
                                 "unexpected reply to a fence command: " + reply);
             };
         } catch (MetadataUnavailableException e) {
-            return new FenceResult(number, false, false);
+            return new FenceResult(number, false, false, 0);
         }
     }
 
@@ -151,5 +154,5 @@ final class BucketDeletion {
         return new CommandId(UUID.randomUUID());
     }
 
-    private record FenceResult(int number, boolean responded, boolean empty) {}
+    private record FenceResult(int number, boolean responded, boolean empty, long inheritedCount) {}
 }

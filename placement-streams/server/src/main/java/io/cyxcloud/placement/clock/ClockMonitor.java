@@ -89,8 +89,10 @@ public final class ClockMonitor {
             long nowNs = System.nanoTime();
             long servedNs = nowNs - firstServedNs.computeIfAbsent(partition, _ -> nowNs);
             var view = served.object(partition);
-            decide(view.clock(), view.horizonMs(), nowMs, Duration.ofNanos(servedNs))
-                    .ifPresent(command -> send(partition, command, nowMs));
+            if (view.layout().phase().isWritable()) {
+                decide(view.clock(), view.horizonMs(), nowMs, Duration.ofNanos(servedNs))
+                        .ifPresent(command -> send(partition, command, nowMs));
+            }
         }
     }
 

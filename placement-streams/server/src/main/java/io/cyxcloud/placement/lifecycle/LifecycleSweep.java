@@ -95,6 +95,9 @@ public final class LifecycleSweep implements AutoCloseable {
     private void sweep(int partition) throws InterruptedException {
         try {
             ObjectView view = served.object(partition);
+            if (!view.layout().phase().isWritable()) {
+                return;
+            }
             for (int i = 0; i < SLICES_PER_PASS_MAX && view.isLifecycleIndexOutdated(); i++) {
                 long beganNs = System.nanoTime();
                 apply(view, List.of(new IdleTick(new CommandId(UUID.randomUUID()))));

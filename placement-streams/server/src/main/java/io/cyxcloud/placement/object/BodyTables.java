@@ -35,6 +35,7 @@ final class BodyTables {
     private static final AvroCodec<RemovedRow> REMOVED = AvroCodec.strict(RemovedRow.class);
     private static final AvroCodec<StoredSize> SIZE = AvroCodec.strict(StoredSize.class);
     private static final Bytes UNPACKED = StoreKeys.table('I');
+    private static final Bytes EMPTY_BODIES = ObjectKeys.inlineBefore(Long.MAX_VALUE);
 
     private final Rows rows;
     private final HistoryTables history;
@@ -162,14 +163,13 @@ final class BodyTables {
     /** Writes a version's inline bytes, or drops them for null. Returns the previous ones. */
     byte @Nullable [] writeInline(
             BucketId bucket, String key, ObjectRow row, byte @Nullable [] after) {
-        Bytes at = ObjectKeys.inline(bucket, key, row);
+        return writeInline(rows, ObjectKeys.inline(bucket, key, row), after);
+    }
+
+    static byte @Nullable [] writeInline(Rows rows, Bytes at, byte @Nullable [] after) {
         byte[] before = rows.findBytes(at);
-        if (after == null) {
-            rows.drop(at);
-        } else {
-            rows.putBytes(at, after);
-        }
-        if (row.version().sizeBytes() > 0) { // Empty bodies are never packed.
+        rows.putBytes(at, after);
+        if (at.compareTo(EMPTY_BODIES) < 0) { // Empty bodies are never packed.
             rows.put(SIZE, UNPACKED, unpacked(rows).minus(sizeOf(before)).plus(sizeOf(after)));
         }
         return before;

@@ -22,7 +22,7 @@ final class ClockTable {
         this.rows = rows;
         this.open = open;
         this.current = read(rows);
-        current.alert().ifPresent(open::raise);
+        updateAlert();
     }
 
     /** Reads the stored clock. Other threads must use {@link OpenPartition#readAtomically}. */
@@ -51,6 +51,10 @@ final class ClockTable {
         } else {
             rows.put(ROW, ObjectKeys.clock(), clock.row());
         }
-        clock.alert().ifPresentOrElse(open::raise, () -> open.clear(AlertKind.CLOCK_JUMP));
+        updateAlert();
+    }
+
+    private void updateAlert() {
+        current.alert().ifPresentOrElse(open::raise, () -> open.clear(AlertKind.CLOCK_JUMP));
     }
 }

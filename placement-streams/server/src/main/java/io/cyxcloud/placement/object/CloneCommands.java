@@ -5,6 +5,7 @@ import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.CreateClone;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -14,6 +15,7 @@ import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.clock.core.PartitionClock;
@@ -66,11 +68,17 @@ record CloneCommands(Rows rows, ObjectTables tables) {
                     when !CopyOnWrite.isMaintenance(write)
                             && CloneDecider.isPaused(clones.of(write.bucket()), clock.timeMs()) ->
                     rejected(Rejection.WRITES_PAUSED, "a snapshot or fork is being created");
-            case PurgeObject purge when hasRelatives(purge.bucket()) -> {
+            case PurgeObject purge when hasRelatives(purge) -> {
                 var own = ObjectDecider.decide(state, purge, clock.expiryMs());
                 yield new ClonePurge(tables, purge, state, own.events())
                         .amend(own, clock.expiryMs());
             }
+            case FenceBucket fence ->
+                    new Decision<>(
+                            ObjectDecider.decide(state, fence, clock.expiryMs()).events(),
+                            new PartitionFenced(
+                                    state.bucketEmpty(),
+                                    tables.sizes().inherited(fence.bucket()).objectCount()));
             default -> ObjectDecider.decide(state, command, clock.expiryMs());
         };
     }
@@ -94,19 +102,19 @@ record CloneCommands(Rows rows, ObjectTables tables) {
         ObjectEvent first = events.isEmpty() ? null : events.getFirst();
         switch (command) {
             case CreateClone create when first instanceof CloneChanged changed -> {
-                clones.add(
-                        changed.after(),
-                        Objects.requireNonNullElse(create.snapshot(), create.bucket()),
-                        effects.at().timeMs());
-                if (!create.id().isSnapshot()) {
-                    effects.addSharedSize(create.id(), tables.sizes().of(create.id()));
+                clones.add(changed.after(), effects.at().timeMs());
+                BucketId origin = Objects.requireNonNullElse(create.snapshot(), create.bucket());
+                StoredSize size = tables.sizes().current(origin);
+                if (create.id().isSnapshot()) {
+                    tables.sizes().add(create.id(), size, size);
+                } else {
+                    effects.addInheritedSize(create.id(), size);
                 }
             }
             case ChangeClone change when first instanceof CloneChanged changed -> {
-                // Only a fork that never got its bucket still inherits objects.
-                StoredSize shared = tables.sizes().shared(change.id());
-                if (changed.after().state() == CloneState.DROPPED && shared.objectCount() > 0) {
-                    effects.addSharedSize(change.id(), StoredSize.NONE.minus(shared));
+                if (changed.after().state() == CloneState.DROPPED) {
+                    StoredSize inherited = tables.sizes().inherited(change.id());
+                    effects.addInheritedSize(change.id(), StoredSize.NONE.minus(inherited));
                 }
                 clones.update(changed.after());
             }
@@ -114,17 +122,18 @@ record CloneCommands(Rows rows, ObjectTables tables) {
                     Optional.ofNullable(clones.of(change.bucket()).find(change.id()))
                             .ifPresent(clone ->
                                     new CloneSweep(rows, tables).step(clone, sharing(effects)));
-            case PurgeObject purge when first != null && hasRelatives(purge.bucket()) ->
+            case PurgeObject purge when first != null && hasRelatives(purge) ->
                     new ClonePurge(tables, purge, before, events).apply(sharing(effects));
             default -> {}
         }
     }
 
     /** A fork that was deleted or undeleted may have lost its base, but not its family. */
-    private boolean hasRelatives(BucketId bucket) {
+    private boolean hasRelatives(PurgeObject purge) {
+        BucketId bucket = purge.bucket();
         return tables.clones().of(bucket).lastSequence() > 0
                 || tables.clones().base(bucket) != null
-                || !tables.deletedRelatives(bucket).isEmpty();
+                || !tables.deletedRelatives(bucket, purge.key()).isEmpty();
     }
 
     private CopyOnWrite sharing(CommandEffects effects) {

@@ -203,7 +203,7 @@ final class ClonePurge {
             // A version that was retained for a fork may have left the bucket's own history.
             objectsIn(purge.bucket().retained()).flatMap(ClonePurge::dataKeys).forEach(purged::add);
         }
-        return tables.deletedRelatives(purge.bucket()).stream()
+        return tables.deletedRelatives(purge.bucket(), purge.key()).stream()
                 .filter(one ->
                         one.isRetained()
                                 || (purge.deletedRelatives().contains(one) && hasOnly(one, purged)))

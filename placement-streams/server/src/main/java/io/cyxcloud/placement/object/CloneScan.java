@@ -72,7 +72,7 @@ final class CloneScan {
     private Listing<ObjectRow> inherited(ListQuery query, Predicate<String> isWanted) {
         BucketId clone = query.bucket();
         CloneBaseRow base = clones.base(clone);
-        if (base == null || sizes.current(clone).objectCount() == 0) {
+        if (base == null || sizes.isKnownEmpty(clone)) {
             return new Listing<>(List.of(), false);
         }
         var inSource =

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.Clone;
 import io.cyxcloud.events.value.CloneState;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
-import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.SharedObjects;
@@ -95,8 +94,7 @@ final class CloneTables {
                 .anyMatch(one -> one.id().isSnapshot() && one.state() != CloneState.DROPPED);
     }
 
-    /** Stores a new clone, which has the size of another bucket or clone. */
-    void add(Clone clone, BucketId sizeOf, long historyMs) {
+    void add(Clone clone, long historyMs) {
         BucketId source = clone.source();
         ClonesRow known = of(source);
         if (known.lastSequence() == 0) {
@@ -115,7 +113,15 @@ final class CloneTables {
                 BASE,
                 ObjectKeys.ofBucket('B', clone.id()),
                 new CloneBaseRow(source, clone.sequence(), historyMs, depth(source) + 1));
-        sizes.add(clone.id(), sizes.current(sizeOf), sizes.current(sizeOf));
+    }
+
+    /** Returns a child's copy of a row of clones. Only the first partition confirms clones. */
+    static byte[] forChild(byte[] row) {
+        ClonesRow known = CLONES.decode(row);
+        List<Clone> clones = new ArrayList<>(known.clones());
+        clones.replaceAll(
+                one -> one.state() == CloneState.READY ? one.withState(CloneState.CUT) : one);
+        return CLONES.encode(new ClonesRow(clones, known.lastSequence()));
     }
 
     void update(Clone clone) {
@@ -123,24 +129,13 @@ final class CloneTables {
         if (clone.state() == CloneState.DROPPED) {
             rows.drop(ObjectKeys.ofBucket('B', clone.id()));
             rows.drop(ObjectKeys.ofBucket('D', clone.id()));
-            dropSize(clone);
-        }
-    }
-
-    private void dropSize(Clone clone) {
-        // A fork with rows of its own may have been undeleted.
-        boolean hasRows =
-                Stream.of('o', 'v', 'u')
-                        .anyMatch(table -> !rows.isEmpty(ObjectKeys.ofBucket(table, clone.id())));
-        // The sweep of the fork's own snapshots may have yet to deduct what they kept.
-        if (!hasRows && sizes.shared(clone.id()).equals(StoredSize.NONE)) {
-            rows.drop(ObjectKeys.storedSize(clone.id()));
+            sizes.dropUnused(clone.id());
         }
     }
 
     void remove(Clone clone) {
         replace(clone, List.of());
-        dropSize(clone);
+        sizes.dropUnused(clone.id());
         rows.drop(ObjectKeys.ofBucket('D', clone.id()));
     }
 

@@ -28,11 +28,13 @@ import java.util.List;
 final class CommandEffects {
     private final ObjectTables tables;
     private final CommandTimestamp at;
+    private final long offsetBase;
     private final StreamReferences.CommandPosition position;
     private final List<ObjectEvent> events = new ArrayList<>();
     private final List<StreamEvent> streamEvents = new ArrayList<>();
 
-    CommandEffects(ObjectTables tables, int partition, CommandTimestamp at) {
+    CommandEffects(ObjectTables tables, int partition, long offsetBase, CommandTimestamp at) {
+        this.offsetBase = offsetBase;
         this.tables = tables;
         this.at = at;
         this.position = new StreamReferences.CommandPosition(partition, at.offset(), at.logMs());
@@ -60,6 +62,12 @@ final class CommandEffects {
                     new SharedSizeChanged(
                             bucket, position.partition(), size.objectCount(), size.sizeBytes()));
         }
+    }
+
+    /** Changes the size of the objects that a fork inherits. */
+    void addInheritedSize(BucketId fork, StoredSize change) {
+        tables.sizes().addInherited(fork, change);
+        addSharedSize(fork, change);
     }
 
     /** Applies events to the state that they were decided on. */
@@ -108,7 +116,11 @@ final class CommandEffects {
         tables.store(command, before, ObjectFold.apply(before, decided), stamp);
         if (command instanceof ForKey forKey) {
             DiscardedStreams.store(
-                    tables.versions().history(), forKey, before.row(), references, stamp);
+                    tables.versions().history(),
+                    forKey,
+                    before.row(),
+                    references,
+                    new CommandTimestamp(stamp.timeMs(), offsetBase + stamp.offset()));
         }
         streamEvents.addAll(references);
         for (ObjectEvent event : decided) {

@@ -46,8 +46,7 @@ record CopyOnWrite(CloneTables clones, StoredSizes sizes, CommandEffects effects
             return;
         }
         var countedTwice = new StoredSize(-1, -commit(fork, key, object.row(), object));
-        sizes.add(fork, countedTwice, countedTwice);
-        effects.addSharedSize(fork, countedTwice);
+        effects.addInheritedSize(fork, countedTwice);
         clones.override(fork, key);
         Entry entry = clones.entryAt(base.source(), key, base.sequence());
         if (entry != null) {

@@ -32,7 +32,7 @@ public final class HistoryTables {
     static final int EXPIRED_PER_TICK_MAX = 5_000;
 
     private static final long UNKNOWN = -1;
-    private static final AvroCodec<ProposalsRow> PROPOSALS = AvroCodec.strict(ProposalsRow.class);
+    static final AvroCodec<ProposalsRow> PROPOSALS = AvroCodec.strict(ProposalsRow.class);
 
     private final Rows rows;
     private long oldestMs = UNKNOWN;
@@ -42,6 +42,13 @@ public final class HistoryTables {
 
     HistoryTables(Rows rows) {
         this.rows = rows;
+    }
+
+    /** Forgets what was read before the rows were adopted. */
+    void reload() {
+        oldestMs = UNKNOWN;
+        trimmedMs = UNKNOWN;
+        copyFenceMs = UNKNOWN;
     }
 
     /**

@@ -6,7 +6,10 @@ import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.GrowthStep;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.AdoptRows;
+import io.cyxcloud.events.object.ObjectCommand.AdvanceGrowth;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
 import io.cyxcloud.events.object.ObjectCommand.ChangeClone;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -22,6 +25,7 @@ import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.FoldSettings;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.ObjectReply;
+import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
@@ -29,6 +33,7 @@ import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
 import io.cyxcloud.placement.object.core.ClaimDecider;
 import io.cyxcloud.placement.object.core.ClaimDecider.Writer;
+import io.cyxcloud.placement.object.core.LayoutDecider;
 import io.cyxcloud.placement.object.core.NotificationDeriver;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectFold;
@@ -50,6 +55,7 @@ import io.cyxcloud.placement.runtime.core.Decision;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.streams.processor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +70,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private static final OutputTopic<ObjectNotification> NOTIFICATIONS =
             new OutputTopic<>(Topics.NOTIFICATIONS);
 
+    private static final String LATE_COPY = "the cluster, after a late copy";
     private static final Duration EXPIRY_PAUSE = Duration.ofMillis(500);
 
     /** With this many commands in a pause, they expire enough rows, and a tick would delay them. */
@@ -95,11 +102,12 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final ObjectTables tables;
     private final HistoryTables history;
     private final PurgeTables purges;
-    private final ClockTable clocks;
+    private final GrowthTables growth;
     private final CloneCommands clones;
     private final Restores restores;
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
+    private ClockTable clocks;
     private GarbageLimits garbage;
     private Cancellable ticks;
     private long lastWatermarkMs;
@@ -114,6 +122,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
         this.tables = new ObjectTables(context.rows());
         this.history = tables.versions().history();
+        this.growth = view.growth();
         this.purges = new PurgeTables(context.rows());
         this.clones = new CloneCommands(context.rows(), tables);
         this.restores = new Restores(tables.versions(), tables.clones());
@@ -130,7 +139,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
 
     @Override
     public List<Input<?, ObjectReply>> inputs() {
-        return List.of(new Input<>(commands, this::decide));
+        return List.of(new Input<>(commands, this::admit));
     }
 
     @Override
@@ -143,6 +152,55 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
     }
 
+    /** Only the commands that reach {@code decide} advance the clock or emit records. */
+    private Change<ObjectReply> admit(ObjectCommand sent, InputRecord at) {
+        growth.beginCommand(at.offset());
+        boolean isPaused = !growth.layout().phase().isWritable();
+        return switch (sent) {
+            case AdvanceGrowth step
+                    when step.step() == GrowthStep.OPEN
+                            && LayoutDecider.advance(growth.layout(), step, at.offset()) != null ->
+                    new Change<>(
+                            null, null, () -> open(step, at), List::of, () -> decide(step, at));
+            case AdvanceGrowth step -> accept(step, () -> growth.advance(step, at.offset()));
+            case AdoptRows page when isPaused -> accept(page, () -> growth.adopt(page));
+            case AdoptRows late -> accept(late, () -> purgeAgain(late, at));
+            case ProposeSettings proposal when isPaused ->
+                    accept(proposal, () -> growth.defer(proposal));
+            case ObjectCommand _ when isPaused ->
+                    reject(sent, Rejection.WRITES_PAUSED, "the partition count is growing");
+            case ForKey write when !growth.owns(write.bucket(), write.key()) ->
+                    reject(sent, Rejection.WRONG_PARTITION, "another partition owns the key");
+            default -> decide(sent, at);
+        };
+    }
+
+    private static Change<ObjectReply> accept(ObjectCommand command, Runnable store) {
+        return new Change<>(command.commandId(), new ObjectAccepted(), store, List::of);
+    }
+
+    private static Change<ObjectReply> reject(
+            ObjectCommand command, Rejection reason, String detail) {
+        return new Change<>(
+                command.commandId(), new ObjectRejected(reason, detail), () -> {}, List::of);
+    }
+
+    /** Reloads all that this task caches, because a child's rows arrived after the task began. */
+    private void open(AdvanceGrowth step, InputRecord at) {
+        growth.advance(step, at.offset());
+        history.reload();
+        clocks = new ClockTable(context.rows(), view.open());
+        garbage = garbageOf(history.proposals());
+        ticks.cancel();
+        ticks = scheduleTicks();
+    }
+
+    private void purgeAgain(AdoptRows late, InputRecord at) {
+        var now = new CommandTimestamp(clocks.current().timeMs(), at.offset());
+        growth.purgedIn(late, history)
+                .ifPresent(name -> purges.add(name.bucket().visible(), name.key(), LATE_COPY, now));
+    }
+
     private Change<ObjectReply> decide(ObjectCommand sent, InputRecord record) {
         idleSinceMs = context.wallClockMs();
         PartitionClock clock = clocks.current().apply(sent, record.timestampMs());
@@ -152,6 +210,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                 new CommandEffects(
                         tables,
                         at.partition(),
+                        growth.layout().offsetBase(),
                         new CommandTimestamp(
                                 clock.historyMs(),
                                 at.offset(),
@@ -186,9 +245,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         List<ObjectEvent> events = decision.events();
         ObjectState before = tables.withRemovedAnnotations(command, loaded, events);
 
+        // The step that opens a partition sets its count, and applies deferred proposals.
         boolean changesSettings =
-                command instanceof ProposeSettings proposal
-                        && !garbageOf(history.proposals().apply(proposal)).equals(garbage);
+                command instanceof AdvanceGrowth
+                        || (command instanceof ProposeSettings proposal
+                                && !garbageOf(history.proposals().apply(proposal)).equals(garbage));
         Decided decided =
                 new Decided(
                         command,
@@ -239,6 +300,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         clocks.store(decided.clock());
         if (command instanceof ProposeSettings proposal) {
             storeSettings(history.proposals().apply(proposal), historyMs);
+        }
+        if (command instanceof AdvanceGrowth) {
+            storeSettings(growth.takeDeferred(history.proposals()), historyMs);
         }
         if (command instanceof TrimHistory trim) {
             history.trim(historyMs - trim.keepMs());
@@ -306,7 +370,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         if (decided.reply() instanceof ObjectRejected
                 && decided.command() instanceof ForKey write
                 && PurgeDecider.mayRepeatPurged(write, decided.before().history().purgedMs())) {
-            purges.add(write.bucket(), write.key(), "the cluster, after a late copy", at);
+            purges.add(write.bucket(), write.key(), LATE_COPY, at);
         }
         if (decided.command() instanceof AdvancePurge purge) {
             purges.complete(purge.purgedOffset());
@@ -317,7 +381,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private List<Output> outputs(Decided decided) {
         List<Output> outputs =
                 new ArrayList<>(streamEvents(decided.effects().streamEvents(), decided.at()));
-        outputs.addAll(EVENTS.events(decided.effects().events(), decided.at()));
+        outputs.addAll(EVENTS.events(decided.effects().events(), decided.at(), eventPartition()));
         if (decided.command() instanceof ForKey command) {
             outputs.addAll(notifications(command, decided));
         }
@@ -328,10 +392,10 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         outputs.addAll(watermarks(timeMs, decided.at()));
         if (decided.command() instanceof TrimHistory || decided.changesSettings()) {
-            outputs.add(trim(decided, 0));
+            outputs.addAll(trims(decided, 0));
         }
         if (decided.command() instanceof AdvancePurge purge) {
-            outputs.add(trim(decided, Math.min(purge.backedUpMs(), timeMs)));
+            outputs.addAll(trims(decided, Math.min(purge.backedUpMs(), timeMs)));
         }
         return outputs;
     }
@@ -358,7 +422,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                         decided.before(),
                         command,
                         decided.events(),
-                        at.offset(),
+                        growth.layout().offsetBase() + at.offset(),
                         decided.clock().timeMs());
         if (notifications.isEmpty()) {
             return List.of();
@@ -368,23 +432,37 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         return lastNotified.covers(at.offset(), at.timestampMs())
                 ? List.of()
-                : NOTIFICATIONS.events(notifications, at);
+                : NOTIFICATIONS.events(notifications, at, eventPartition());
     }
 
-    private Output trim(Decided decided, long backedUpMs) {
+    /** The event topics do not grow, so that the events of a key stay in order. */
+    private int eventPartition() {
+        return context.partition() % limits.objectPartitionCount();
+    }
+
+    /** Chunk partitions grow with object partitions, which the producer may not have noticed. */
+    private int chunkPartitionCount() {
+        int count = growth.layout().count();
+        return Math.max(
+                limits.chunkPartitionCount(), count > limits.objectPartitionCount() ? count : 0);
+    }
+
+    private List<Output> trims(Decided decided, long backedUpMs) {
         InputRecord at = decided.at();
         long beforeMs = history.trimmedBeforeMs() - decided.clock().row().shiftMs();
-        return STREAM_EVENTS.record(
-                new SinkKey(SinkKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
+        byte[] key = RecordKeys.ofText("trimmed-" + at.partition());
+        var trim =
                 new HistoryTrimmed(
                         at.partition(),
                         at.offset(),
                         beforeMs,
                         backedUpMs,
-                        limits.objectPartitionCount(),
-                        decided.clock().timeMs()),
-                at.timestampMs(),
-                at.eventId(0));
+                        growth.layout().count(),
+                        decided.clock().timeMs());
+        return IntStream.range(0, chunkPartitionCount())
+                .mapToObj(to -> new SinkKey(to, key))
+                .map(to -> STREAM_EVENTS.record(to, trim, at.timestampMs(), at.eventId(0)))
+                .toList();
     }
 
     /** Returns this partition's watermark for each chunk partition, if a broadcast is due. */
@@ -396,11 +474,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         FoldSettings settings = history.proposals().settings().orElse(null);
         byte[] key = RecordKeys.ofText("folded-" + at.partition());
         List<Output> outputs = new ArrayList<>();
-        for (int to = 0; to < limits.chunkPartitionCount(); to++) {
+        for (int to = 0; to < chunkPartitionCount(); to++) {
             var watermark =
                     new ObjectWatermark(
                             at.partition(),
-                            limits.objectPartitionCount(),
+                            growth.layout().count(),
                             timeMs,
                             at.offset(),
                             references.checksum(to),

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * 'O'  due(8) bucket(16) escaped-key              index of 'V' by time; no value
  * 'P'  bucket(16)                                 totals of 'Q' and 'Z'
  * 'Q'  bucket(16) escaped-key sequence(8)         time from which a version awaits replication
- * 'S'  bucket(16)                                 stored size of the bucket
+ * 'S'  bucket(16)                                 share of the bucket's stored size
  * 'T'  bucket(16) slot(8)                         time of the first deletion in ten seconds
  * 'U'  bucket(16) escaped-key version(16)         sequence of a version that an upload created
  * 'V'  bucket(16) escaped-key                     time at which a lifecycle rule acts on the key
@@ -57,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  * 'd'  bucket(16) escaped-key command(16)         announced write: 1 if it claims, and its epoch(8)
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
+ * 'f'  [1]                                        layout; with 1, the proposals that await OPEN
  * 'g'  bucket(16) escaped-key ~sequence(8)        version or delete marker that was deleted by its
  *      ~until(8)                                  id; no value after a purge of another version
  * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
@@ -73,7 +74,7 @@ import org.jspecify.annotations.Nullable;
  * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
  *                                                 scans are in S3 order
  * 'p'  bucket(16) escaped-key upload(16) part(2)  part
- * 'q'  bucket(16) since(8) sequence(8) key        index of 'Q', oldest first; 1 if it has failed
+ * 'q'  bucket(16) since(8) sequence(8) key        index of 'Q', oldest first: failed(1) size(8)
  * 'r'  bucket(16)                                 bucket rules
  * 's'  bucket(16)                                 bucket fence
  * 'u'  bucket(16) escaped-key upload(16)          upload
@@ -84,14 +85,18 @@ import org.jspecify.annotations.Nullable;
  * 'x'  until(8) row-key                           expiry index for 'T', 'd', 'g', 'h' and 'j' to
  *                                                 'm'; no value
  * 'y'                                             history expiry cutoff, Unix ms
+ * 'z'  offset(8) row-key                          row that changed during a growth; no value
  * </pre>
  *
  * <p>A version is in either 'o' or 'v', never both. The newest version is in 'o' unless it is a
  * delete marker. An object listing therefore reads neither noncurrent versions nor deleted keys.
  * {@code Erasure} lists the tables whose superseded rows a purge need not remove from the disks.
+ * {@link RowOwners} has a rule for each table.
  */
 final class ObjectKeys {
     static final char LIFECYCLES = 'L';
+    static final char LAYOUT = 'f';
+    static final char JOURNAL = 'z';
     private static final int UUID_BYTES = 16;
     private static final int SEQUENCE_BYTES = 8;
 
@@ -99,6 +104,22 @@ final class ObjectKeys {
 
     static Bytes proposals() {
         return new KeyBuilder('M').key();
+    }
+
+    static Bytes layout() {
+        return new KeyBuilder(LAYOUT).key();
+    }
+
+    static Bytes deferredProposals() {
+        return new KeyBuilder(LAYOUT).number(1, 1).key();
+    }
+
+    static Bytes journalEntry(long offset, Bytes row) {
+        return new KeyBuilder(JOURNAL).number(offset).bytes(row.get()).key();
+    }
+
+    static Bytes journalEntryTarget(Bytes entry) {
+        return expiryEntryTarget(entry);
     }
 
     static Bytes clock() {

@@ -288,7 +288,7 @@ public final class ObjectTables {
      * Returns the other deleted buckets of a family that still have history in this partition, and
      * the hidden buckets of deleted ones that do. It takes one seek for each bucket with history.
      */
-    Set<BucketId> deletedRelatives(BucketId member) {
+    Set<BucketId> deletedRelatives(BucketId member, String key) {
         Set<BucketId> found = new LinkedHashSet<>();
         for (char table : new char[] {'j', 'k', 'm'}) {
             Bytes family = ObjectKeys.ofFamily(table, member);
@@ -307,7 +307,10 @@ public final class ObjectTables {
             }
         }
         found.remove(member);
-        found.removeIf(bucket -> fence(bucket.visible()) == null || !isEmpty(bucket.visible()));
+        found.removeIf(bucket ->
+                fence(bucket.visible()) == null
+                        || !isEmpty(bucket.visible())
+                        || clones.inherited(bucket.visible(), key) != null);
         return found;
     }
 
@@ -383,8 +386,7 @@ public final class ObjectTables {
     }
 
     private boolean isEmpty(BucketId bucket) {
-        return sizes.current(bucket).objectCount() == 0
-                && !clones.hasSnapshots(bucket)
+        return !clones.hasSnapshots(bucket)
                 && rows.isEmpty(ObjectKeys.ofBucket('o', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('v', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('u', bucket));

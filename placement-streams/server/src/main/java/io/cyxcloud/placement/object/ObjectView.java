@@ -25,6 +25,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindKeyUses;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListDeleted;
@@ -32,6 +33,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.AnnotationsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.KeyUsesResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.MovingRowsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredVersionsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
@@ -42,6 +44,7 @@ import io.cyxcloud.placement.api.query.PartPage;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.UploadsQuery;
 import io.cyxcloud.placement.api.query.VersionsQuery;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.clock.core.PartitionClock;
@@ -69,17 +72,23 @@ public final class ObjectView implements PartitionView {
     private final Rows rows;
     private final long initialHorizonMs;
     private final ObjectTables tables;
+    private final GrowthTables growth;
     private final ObjectScan scan;
     private final CloneScan inherited;
     private final PartitionDigester digests;
     private final CachedRowCounter<StoredSize> counts;
 
     public ObjectView(
-            OpenPartition<ObjectReply> open, Rows rows, long initialHorizonMs, int rowsAsOfMax) {
+            OpenPartition<ObjectReply> open,
+            Rows rows,
+            int initialCount,
+            long initialHorizonMs,
+            int rowsAsOfMax) {
         this.open = open;
         this.rows = rows;
         this.initialHorizonMs = initialHorizonMs;
         this.tables = new ObjectTables(rows);
+        this.growth = new GrowthTables(rows, open.partition(), initialCount);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
         this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
         this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows);
@@ -94,6 +103,23 @@ public final class ObjectView implements PartitionView {
     @Override
     public PartitionDigester digests() {
         return digests;
+    }
+
+    GrowthTables growth() {
+        return growth;
+    }
+
+    public LayoutRow layout() {
+        return open.read(growth::layout);
+    }
+
+    /** Returns whether a growth has given a key to another partition. */
+    public boolean hasMoved(BucketId bucket, String key) {
+        return growth.layout().offsetBase() > 0 && !growth.owns(bucket, key);
+    }
+
+    public MovingRowsResponse movingRows(FindMovingRows find) {
+        return open.readAtomically(() -> MovingRowsScan.page(rows, growth.layout(), find));
     }
 
     /** Returns the counter of this partition's objects. */
@@ -335,7 +361,9 @@ public final class ObjectView implements PartitionView {
 
     /** Returns the total of the inline bodies that await packing. */
     public StoredSize unpacked() {
-        return open.read(() -> BodyTables.unpacked(rows));
+        return layout().phase().isReadable()
+                ? open.read(() -> BodyTables.unpacked(rows))
+                : StoredSize.NONE;
     }
 
     /** Returns a page of the versions that are due for a lifecycle transition. */

@@ -38,7 +38,18 @@ record ReplicationQueue(Rows rows) {
     private static final AvroCodec<ExceptedVersion> EXCEPTION =
             AvroCodec.strict(ExceptedVersion.class);
 
-    private record Waiting(long sizeBytes, boolean failed) {}
+    private record Waiting(long sizeBytes, boolean failed) {
+        static @Nullable Waiting decode(byte @Nullable [] row) {
+            return row == null ? null : new Waiting(ByteBuffer.wrap(row).getLong(1), row[0] == 1);
+        }
+
+        byte[] encode() {
+            return ByteBuffer.allocate(1 + Long.BYTES)
+                    .put((byte) (failed ? 1 : 0))
+                    .putLong(sizeBytes)
+                    .array();
+        }
+    }
 
     private record Totals(long count, long sizeBytes, long failedCount, long exceptionCount) {
         Totals plus(@Nullable Waiting one, int sign) {
@@ -141,9 +152,23 @@ record ReplicationQueue(Rows rows) {
             rows.drop(byTime);
         } else {
             rows.putBytes(byKey, ByteBuffer.allocate(Long.BYTES).putLong(sinceMs).array());
-            rows.putBytes(byTime, new byte[] {(byte) (after.failed() ? 1 : 0)});
+            rows.putBytes(byTime, after.encode());
         }
         storeTotals(bucket, totals(bucket).plus(before, -1).plus(after, 1));
+    }
+
+    /** Writes or drops a row of 'q' or 'Z' that changes partitions. */
+    void replace(Bytes at, byte @Nullable [] after) {
+        BucketId bucket = ObjectKeys.bucketOf(at);
+        Totals totals = totals(bucket);
+        byte[] before = rows.findBytes(at);
+        rows.putBytes(at, after);
+        storeTotals(
+                bucket,
+                at.get()[0] == 'q'
+                        ? totals.plus(Waiting.decode(before), -1).plus(Waiting.decode(after), 1)
+                        : totals.plusExceptions(
+                                (after == null ? 0 : 1) - (before == null ? 0 : 1)));
     }
 
     private Totals totals(BucketId bucket) {

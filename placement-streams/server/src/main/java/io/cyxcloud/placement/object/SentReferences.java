@@ -6,6 +6,7 @@ import io.cyxcloud.placement.chunk.core.ReferenceChecksum;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,19 +17,21 @@ import java.util.TreeMap;
  */
 final class SentReferences {
     private final Rows rows;
-    private final long[] sums;
+    private final int chunkPartitionCount;
+    private final Map<Integer, Long> sums = new HashMap<>();
 
     SentReferences(Rows rows, int chunkPartitionCount) {
         this.rows = rows;
-        this.sums = new long[chunkPartitionCount];
-        for (int partition = 0; partition < sums.length; partition++) {
-            byte[] row = rows.findBytes(StoreKeys.referenceChecksum(partition));
-            sums[partition] = row == null ? 0 : ByteBuffer.wrap(row).getLong();
-        }
+        this.chunkPartitionCount = chunkPartitionCount;
     }
 
     long checksum(int chunkPartition) {
-        return sums[chunkPartition];
+        return sums.computeIfAbsent(
+                chunkPartition,
+                to -> {
+                    byte[] row = rows.findBytes(StoreKeys.referenceChecksum(to));
+                    return row == null ? 0 : ByteBuffer.wrap(row).getLong();
+                });
     }
 
     /** Adds the events of one command; call it with the command's other writes. */
@@ -37,15 +40,18 @@ final class SentReferences {
         Map<Integer, ReferenceChecksum> added = new TreeMap<>();
         for (StreamEvent event : events) {
             if (event instanceof StreamEvent.ForStream ofStream) {
-                int to = RecordKeys.partition(RecordKeys.ofStream(ofStream.stream()), sums.length);
+                int to =
+                        RecordKeys.partition(
+                                RecordKeys.ofStream(ofStream.stream()), chunkPartitionCount);
                 added.put(to, added.getOrDefault(to, ReferenceChecksum.EMPTY).add(ofStream));
             }
         }
         added.forEach((to, checksum) -> {
-            sums[to] += checksum.sum();
+            long sum = checksum(to) + checksum.sum();
+            sums.put(to, sum);
             rows.putBytes(
                     StoreKeys.referenceChecksum(to),
-                    ByteBuffer.allocate(Long.BYTES).putLong(sums[to]).array());
+                    ByteBuffer.allocate(Long.BYTES).putLong(sum).array());
         });
     }
 }

@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains each bucket's stored size in one partition. The size is derivable from the version and
- * part rows, but there may be too many of those to count for every quota check. A bucket without a
- * row has no data in this partition.
+ * part rows, but there may be too many of those to count for every quota check.
+ *
+ * <p>Sizes stay when a growth moves rows, because that of a snapshot cannot be split. A partition
+ * then has a signed share, and only the sum over all partitions has a meaning.
  */
 final class StoredSizes {
     private static final int SIZE_BYTES = 2 * Long.BYTES;
     private static final int SHARED_OFFSET = 2 * SIZE_BYTES;
-    private static final int ROW_BYTES = 3 * SIZE_BYTES;
+    private static final int INHERITED_OFFSET = 3 * SIZE_BYTES;
+    private static final int ROW_BYTES = 4 * SIZE_BYTES;
 
     private final Rows rows;
 
@@ -62,7 +65,33 @@ final class StoredSizes {
     }
 
     void putShared(BucketId bucket, StoredSize size) {
-        ByteBuffer next = ByteBuffer.allocate(ROW_BYTES).put(row(bucket)).position(SHARED_OFFSET);
+        put(bucket, SHARED_OFFSET, size);
+    }
+
+    /** Returns the part of the shared size that a fork inherits. */
+    StoredSize inherited(BucketId fork) {
+        return read(row(fork).position(INHERITED_OFFSET));
+    }
+
+    void addInherited(BucketId fork, StoredSize change) {
+        add(fork, change, change);
+        put(fork, INHERITED_OFFSET, inherited(fork).plus(change));
+    }
+
+    /** Returns true only if the bucket has no current object in this partition. */
+    boolean isKnownEmpty(BucketId bucket) {
+        return current(bucket).objectCount() == 0 && rows.findBytes(ObjectKeys.layout()) == null;
+    }
+
+    /** Drops the size of a dropped clone. A fork may have been undeleted, and still need it. */
+    void dropUnused(BucketId clone) {
+        if (clone.isSnapshot() || row(clone).equals(ByteBuffer.allocate(ROW_BYTES))) {
+            rows.drop(ObjectKeys.storedSize(clone));
+        }
+    }
+
+    private void put(BucketId bucket, int offset, StoredSize size) {
+        ByteBuffer next = ByteBuffer.allocate(ROW_BYTES).put(row(bucket)).position(offset);
         next.putLong(size.objectCount()).putLong(size.sizeBytes());
         rows.putBytes(ObjectKeys.storedSize(bucket), next.array());
     }

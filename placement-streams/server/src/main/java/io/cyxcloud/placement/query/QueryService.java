@@ -72,6 +72,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.EntitiesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastChangeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
@@ -169,12 +170,13 @@ public final class QueryService implements MetadataRoute {
                     yield barrier.whenCaughtUp(
                             view.open(), Topics.BUCKET_COMMANDS, () -> setting(view, find));
                 }
-                case FindObject find -> {
+                case FindObject _, FindLayout _ -> {
                     ObjectView view = served.object(query.partition());
+                    var find = (MetadataQuery.ObjectTableQuery) query;
                     yield barrier.whenCaughtUp(
                             view.open(),
                             Topics.OBJECT_COMMANDS,
-                            () -> ObjectResponses.object(view, find));
+                            () -> Ownership.read(view, find, () -> read(view, find)));
                 }
                 case FindChunks find -> {
                     ChunkView view = served.chunk(query.partition());
@@ -207,7 +209,6 @@ public final class QueryService implements MetadataRoute {
                         FindHistory _,
                         FindLastChange _,
                         FindLastPurge _,
-                        FindLayout _,
                         FindMovingRows _,
                         FindStoredSize _,
                         FindAnnotations _,
@@ -389,18 +390,25 @@ public final class QueryService implements MetadataRoute {
             return outcome(view, find);
         }
         barrier.awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
+        if (query instanceof FindObjectAsOf find && !awaitLogTimePast(find.timeMs(), view, wait)) {
+            return Ownership.read(view, query, () -> logTimeNotReached(find.timeMs()));
+        }
+        if (query instanceof ListObjectsAsOf list && !awaitLogTimePast(list.timeMs(), view, wait)) {
+            return logTimeNotReached(list.timeMs());
+        }
+        return Ownership.read(view, query, () -> read(view, query));
+    }
+
+    private static MetadataResponse read(ObjectView view, MetadataQuery.ObjectTableQuery query) {
         return switch (query) {
             case FindObject find -> ObjectResponses.object(view, find);
-            case FindObjectAsOf find ->
-                    awaitLogTimePast(find.timeMs(), view, wait)
-                            ? ObjectResponses.asOf(view, find)
-                            : logTimeNotReached(find.timeMs());
+            case FindObjectAsOf find -> ObjectResponses.asOf(view, find);
             case FindPurges find -> view.purges(find);
             case FindHistory _ -> ObjectResponses.history(view);
             case FindLastChange find ->
                     new LastChangeResponse(view.changedMs(find.bucket(), find.key()));
-            case FindLayout _, FindMovingRows _ ->
-                    new UnavailableResponse("the partition count cannot grow");
+            case FindLayout _ -> new LayoutResponse(view.layout());
+            case FindMovingRows find -> view.movingRows(find);
             case FindLastPurge find ->
                     new LastPurgeResponse(view.purgedMs(find.bucket(), find.key()));
             case FindAnnotations find -> view.annotations(find);
@@ -417,10 +425,7 @@ public final class QueryService implements MetadataRoute {
             case FindDeletionTimes find ->
                     new DeletionTimesResponse(view.deletionTimesMs(find.bucket()));
             case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
-            case ListObjectsAsOf list ->
-                    awaitLogTimePast(list.timeMs(), view, wait)
-                            ? ObjectResponses.asOf(view, list)
-                            : logTimeNotReached(list.timeMs());
+            case ListObjectsAsOf list -> ObjectResponses.asOf(view, list);
             case ListVersions list -> ObjectResponses.versions(view, list);
             case ListObjects list -> ObjectResponses.objects(view, list);
             case ListStoredVersions list -> ObjectResponses.stored(view, list);
@@ -434,8 +439,14 @@ public final class QueryService implements MetadataRoute {
     private MetadataResponse executeRelocationQuery(RelocationQuery query, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         return switch (query) {
-            case FindInlineVersions find -> served.object(find.partition()).inlineVersions(find);
-            case FindDueTransitions find -> served.object(find.partition()).dueTransitions(find);
+            case FindInlineVersions find -> {
+                ObjectView view = served.object(find.partition());
+                yield Ownership.read(view, find, () -> view.inlineVersions(find));
+            }
+            case FindDueTransitions find -> {
+                ObjectView view = served.object(find.partition());
+                yield Ownership.read(view, find, () -> view.dueTransitions(find));
+            }
             case FindBacklog(MetadataTable table, int partition) ->
                     new StoredSizeResponse(
                             table == MetadataTable.OBJECTS
@@ -446,7 +457,7 @@ public final class QueryService implements MetadataRoute {
             case FindPackedVersions find -> {
                 ObjectView view = served.object(find.partition());
                 barrier.awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
-                yield view.packedVersions(find.members());
+                yield Ownership.read(view, find, () -> view.packedVersions(find.members()));
             }
         };
     }

@@ -10,7 +10,7 @@ import java.util.function.IntConsumer;
  *
  * @param garbage applies only until the log has settings. It must not come from the configuration,
  *     or a replay would depend on it
- * @param objectPartitionCount the number of partitions of the object command topic
+ * @param objectPartitionCount the number of object partitions that the cluster began with
  * @param chunkPartitionCount the number of partitions of the placement topic
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
  *     block for long

@@ -32,7 +32,12 @@ public final class OutputTopic<T> {
      * and checksum, and an event id.
      */
     public List<Output> events(List<T> events, InputRecord command) {
-        SinkKey key = new SinkKey(command.partition(), command.key());
+        return events(events, command, command.partition());
+    }
+
+    /** Like {@link #events(List, InputRecord)}, for another partition. The ids stay the same. */
+    public List<Output> events(List<T> events, InputRecord command, int partition) {
+        SinkKey key = new SinkKey(partition, command.key());
         byte[] checksum = EventIds.sourceChecksum(command.anchor());
         List<Output> outputs = new ArrayList<>(events.size());
         for (int i = 0; i < events.size(); i++) {

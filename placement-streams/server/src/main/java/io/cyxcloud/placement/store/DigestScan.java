@@ -29,7 +29,7 @@ public final class DigestScan {
      */
     public boolean step(Rows rows, int rowsMax) {
         int[] remaining = {rowsMax};
-        rows.scan(
+        rows.scanWithHidden(
                 next,
                 END,
                 (key, row) -> {

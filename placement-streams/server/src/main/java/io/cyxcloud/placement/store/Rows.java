@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
@@ -35,6 +37,8 @@ public final class Rows {
 
     private final KeyValueStore<Bytes, byte[]> store;
     private volatile @Nullable DigestScan digestScan;
+    private volatile @Nullable Predicate<Bytes> hidden;
+    private @Nullable Consumer<Bytes> writeListener;
     private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
     private final NavigableMap<Bytes, QueueHead> queues = new ConcurrentSkipListMap<>();
@@ -87,7 +91,8 @@ public final class Rows {
         return store.get(key);
     }
 
-    public void putBytes(Bytes key, byte[] row) {
+    /** Writes a row, or drops it for null. */
+    public void putBytes(Bytes key, byte @Nullable [] row) {
         write(key, row);
     }
 
@@ -127,6 +132,16 @@ public final class Rows {
         digestScan = scan;
     }
 
+    /** Makes the scans that begin from now on skip some keys. Null shows all. */
+    public void setHidden(@Nullable Predicate<Bytes> isHidden) {
+        hidden = isHidden;
+    }
+
+    /** Registers the receiver of each key that is written or dropped. Null unregisters it. */
+    public void setWriteListener(@Nullable Consumer<Bytes> listener) {
+        writeListener = listener;
+    }
+
     /**
      * Returns where to start a scan of a queue, whose rows are mostly deleted in key order.
      *
@@ -158,6 +173,18 @@ public final class Rows {
      * returns false.
      */
     public void scan(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
+        scanWithHidden(from, end, skippingHidden(visitor));
+    }
+
+    private BiPredicate<Bytes, byte[]> skippingHidden(BiPredicate<Bytes, byte[]> visitor) {
+        Predicate<Bytes> isHidden = hidden;
+        return isHidden == null
+                ? visitor
+                : (key, row) -> isHidden.test(key) || visitor.test(key, row);
+    }
+
+    /** Like {@link #scan}, but ignores {@link #setHidden}. */
+    public void scanWithHidden(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
         if (from.compareTo(end) >= 0) {
             return;
         }
@@ -188,10 +215,11 @@ public final class Rows {
         if (from.compareTo(end) >= 0) {
             return;
         }
+        BiPredicate<Bytes, byte[]> ofVisible = skippingHidden(visitor);
         try (KeyValueIterator<Bytes, byte[]> rows = store.reverseRange(from, end)) {
             while (rows.hasNext()) {
                 KeyValue<Bytes, byte[]> row = rows.next();
-                if (row.key.compareTo(end) < 0 && !visitor.test(row.key, row.value)) {
+                if (row.key.compareTo(end) < 0 && !ofVisible.test(row.key, row.value)) {
                     return;
                 }
             }
@@ -199,6 +227,9 @@ public final class Rows {
     }
 
     private void write(Bytes key, byte @Nullable [] row) {
+        if (writeListener != null) {
+            writeListener.accept(key);
+        }
         DigestScan active = digestScan;
         if (active != null && active.hasPassed(key)) {
             active.onRowChanged(key, store.get(key), row);

@@ -8,6 +8,7 @@ import io.cyxcloud.placement.chunk.ChunkAggregate;
 import io.cyxcloud.placement.identity.IdentityAggregate;
 import io.cyxcloud.placement.membership.MembershipAggregate;
 import io.cyxcloud.placement.object.ObjectAggregate;
+import io.cyxcloud.placement.object.ObjectScan;
 import io.cyxcloud.placement.runtime.Aggregate;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldContext;
@@ -111,7 +112,12 @@ public final class PlacementTopology {
                     new ObjectAggregate(
                             context,
                             limits,
-                            served.openObjects(partition, rows, limits.garbage().horizonMs()));
+                            served.openObjects(
+                                    partition,
+                                    rows,
+                                    limits.objectPartitionCount(),
+                                    limits.garbage().horizonMs(),
+                                    ObjectScan.ROWS_AS_OF_MAX));
             case CHUNKS ->
                     new ChunkAggregate(
                             context,

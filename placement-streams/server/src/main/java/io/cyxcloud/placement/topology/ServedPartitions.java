@@ -11,7 +11,6 @@ import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkStatus;
 import io.cyxcloud.placement.chunk.ChunkView;
 import io.cyxcloud.placement.identity.IdentityView;
-import io.cyxcloud.placement.object.ObjectScan;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.runtime.LogEvidence;
 import io.cyxcloud.placement.runtime.NotServedException;
@@ -144,10 +143,6 @@ public final class ServedPartitions {
         return register(buckets, view);
     }
 
-    public ObjectView openObjects(int partition, Rows rows, long initialHorizonMs) {
-        return openObjects(partition, rows, initialHorizonMs, ObjectScan.ROWS_AS_OF_MAX);
-    }
-
     /**
      * Opens an object partition.
      *
@@ -155,11 +150,12 @@ public final class ServedPartitions {
      *     partial page
      */
     public ObjectView openObjects(
-            int partition, Rows rows, long initialHorizonMs, int rowsAsOfMax) {
+            int partition, Rows rows, int initialCount, long initialHorizonMs, int rowsAsOfMax) {
         ObjectView view =
                 new ObjectView(
                         new OpenPartition<>(partition, rows.position(0), OBJECT_REPLY),
                         rows,
+                        initialCount,
                         initialHorizonMs,
                         rowsAsOfMax);
         return register(objects, view);

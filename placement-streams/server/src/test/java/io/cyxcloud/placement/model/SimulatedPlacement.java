@@ -67,7 +67,8 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
         this.horizonMs = horizonMs;
         for (int i = 0; i < partitions; i++) {
             objectRows.add(new Rows(new MapStore()));
-            objects.add(served.openObjects(i, objectRows.get(i), horizonMs, rowsAsOfMax));
+            objects.add(
+                    served.openObjects(i, objectRows.get(i), partitions, horizonMs, rowsAsOfMax));
             locks.add(new Object());
             events.add(new ArrayList<>());
         }

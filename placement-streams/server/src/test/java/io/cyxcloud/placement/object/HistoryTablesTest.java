@@ -191,7 +191,8 @@ class HistoryTablesTest {
     }
 
     private ObjectView view(long horizonMs) {
-        return new ServedPartitions().openObjects(0, rows(), horizonMs);
+        return new ServedPartitions()
+                .openObjects(0, rows(), 1, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
     }
 
     /**

@@ -213,7 +213,7 @@ class PlacementTopologyTest {
                 new FenceBucket(Given.command(2), Given.BUCKET, Given.deletion(1)));
         commit(3, "b");
         var open = served.object(0).open();
-        assertThat(open.outcome(1, Given.command(2))).contains(new PartitionFenced(false));
+        assertThat(open.outcome(1, Given.command(2))).contains(new PartitionFenced(false, 0));
         assertThat(open.outcome(2, Given.command(3)))
                 .hasValueSatisfying(reply ->
                         assertThat(((ObjectRejected) reply).reason())

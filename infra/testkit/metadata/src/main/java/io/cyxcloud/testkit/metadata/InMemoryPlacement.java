@@ -63,6 +63,7 @@ public final class InMemoryPlacement implements CommandLog {
     private final Map<TopicPartition, InMemoryTask> tasks = new HashMap<>(); // guarded by this
     private final QueryService queries;
     private volatile QueryService staleQueries;
+    private volatile int objectPartitions;
     private Consumer<IdentityEvent> identityListener = _ -> {}; // guarded by this
 
     /** Starts empty, with the system clock as the brokers' clock. */
@@ -76,24 +77,43 @@ public final class InMemoryPlacement implements CommandLog {
      * @param clockMs the brokers' clock, Unix ms
      */
     public InMemoryPlacement(LongSupplier clockMs) {
-        this(clockMs, Map.of());
+        this(clockMs, OBJECT_PARTITIONS, Map.of());
     }
 
-    private InMemoryPlacement(LongSupplier clockMs, Map<TopicPartition, InMemoryTask> origin) {
+    private InMemoryPlacement(
+            LongSupplier clockMs, int partitionCount, Map<TopicPartition, InMemoryTask> origin) {
         this.clockMs = clockMs;
-        for (AggregateKind kind :
-                List.of(AggregateKind.BUCKETS, AggregateKind.OBJECTS, AggregateKind.IDENTITY)) {
-            for (int i = 0; i < (kind == AggregateKind.OBJECTS ? OBJECT_PARTITIONS : 1); i++) {
-                var partition = new TopicPartition(kind.inputs().getFirst(), i);
-                var processor =
-                        PlacementTopology.processor(kind, served, LIMITS, SourceSeek.UNSUPPORTED);
-                tasks.put(
-                        partition,
-                        new InMemoryTask(processor, kind.store(), i, origin.get(partition)));
-            }
+        for (AggregateKind kind : List.of(AggregateKind.BUCKETS, AggregateKind.IDENTITY)) {
+            start(kind, 0, origin);
         }
+        addPartitions(partitionCount, origin);
         this.queries = new QueryService(served, new EndOffsets(), _ -> List.of(), this::appendTick);
         this.staleQueries = queries;
+    }
+
+    /** Raises the count of the object command topic, as Kafka would. No rows move. */
+    public synchronized void addPartitions(int count) {
+        addPartitions(count, Map.of());
+    }
+
+    private void addPartitions(int count, Map<TopicPartition, InMemoryTask> origin) {
+        for (int i = objectPartitions; i < count; i++) {
+            start(AggregateKind.OBJECTS, i, origin);
+        }
+        objectPartitions = count;
+    }
+
+    private void start(AggregateKind kind, int number, Map<TopicPartition, InMemoryTask> origin) {
+        var partition = new TopicPartition(kind.inputs().getFirst(), number);
+        var processor = PlacementTopology.processor(kind, served, LIMITS, SourceSeek.UNSUPPORTED);
+        tasks.put(
+                partition,
+                new InMemoryTask(processor, kind.store(), number, origin.get(partition)));
+    }
+
+    /** Returns a route for queries to single partitions. */
+    public MetadataRoute route() {
+        return new Route();
     }
 
     /** Returns a new client with an empty bucket cache, like that of another gateway. */
@@ -113,7 +133,7 @@ public final class InMemoryPlacement implements CommandLog {
 
     /** Returns an independent service that starts with the current state. */
     public synchronized InMemoryPlacement copy() {
-        return new InMemoryPlacement(clockMs, tasks);
+        return new InMemoryPlacement(clockMs, objectPartitions, tasks);
     }
 
     /**
@@ -137,7 +157,10 @@ public final class InMemoryPlacement implements CommandLog {
 
     @Override
     public int partitionCount(Topic<?> topic) {
-        return topic.equals(Topics.OBJECT_COMMANDS) ? OBJECT_PARTITIONS : 1;
+        if (topic.equals(Topics.WITH_INITIAL_COUNT)) {
+            return OBJECT_PARTITIONS;
+        }
+        return topic.equals(Topics.OBJECT_COMMANDS) ? objectPartitions : 1;
     }
 
     /** Stamps the tick 1 ms ahead, so that a read as of now need not wait for the clock. */

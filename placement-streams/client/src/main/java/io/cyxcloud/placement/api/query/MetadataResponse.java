@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.object.MovedRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CopyLease;
@@ -435,14 +436,25 @@ public sealed interface MetadataResponse {
     /**
      * One page of the rows that a parent's children adopt, read atomically with its layout.
      *
-     * @param children all of its children; none unless it is copying or sealed
+     * @param copied the rows for every child; repeating a large one could overflow the response
+     * @param moved the other rows of each child; none unless it is copying or sealed
      * @param isLast whether nothing followed {@code upTo}
      */
     record MovingRowsResponse(
-            LayoutRow layout, List<ChildRows> children, Bytes upTo, boolean isLast)
+            LayoutRow layout,
+            List<MovedRow> copied,
+            List<ChildRows> moved,
+            Bytes upTo,
+            boolean isLast)
             implements MetadataResponse {
         public MovingRowsResponse {
-            children = List.copyOf(children);
+            copied = List.copyOf(copied);
+            moved = List.copyOf(moved);
+        }
+
+        /** Returns all rows of each child. */
+        public List<ChildRows> children() {
+            return moved.stream().map(child -> child.plus(copied)).toList();
         }
     }
 

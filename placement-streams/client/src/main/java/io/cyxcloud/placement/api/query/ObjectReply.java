@@ -75,8 +75,10 @@ public sealed interface ObjectReply {
      * The bucket is now fenced in this partition.
      *
      * @param empty whether the bucket has no objects or uploads in this partition
+     * @param inheritedCount its share of the objects that a fork inherits, which {@code empty}
+     *     ignores. Only the sum over all partitions has a meaning
      */
-    record PartitionFenced(boolean empty) implements ObjectReply {}
+    record PartitionFenced(boolean empty, long inheritedCount) implements ObjectReply {}
 
     /**
      * The object command was rejected and had no effect.

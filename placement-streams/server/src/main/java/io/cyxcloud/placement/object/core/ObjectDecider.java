@@ -77,7 +77,7 @@ public final class ObjectDecider {
         return switch (command) {
             case FenceBucket seal ->
                     Decision.of(
-                            new PartitionFenced(state.bucketEmpty()),
+                            new PartitionFenced(state.bucketEmpty(), 0),
                             new BucketFenced(seal.bucket(), seal.deletion(), state.bucketEmpty()));
             case UnfenceBucket unseal ->
                     state.fence() != null && state.fence().deletion().equals(unseal.deletion())

@@ -205,7 +205,7 @@ class ObjectDeciderTest {
         assertThat(when(given(new BucketFenced(BUCKET, deletion(1), false)), seal))
                 .isEqualTo(
                         Decision.of(
-                                new PartitionFenced(true),
+                                new PartitionFenced(true, 0),
                                 new BucketFenced(BUCKET, deletion(2), true)));
     }
 
