@@ -4,23 +4,17 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.log.EventTail;
-import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.placement.runtime.AggregateKind;
-import io.cyxcloud.backup.checkpoint.FoldCommits;
-import io.cyxcloud.backup.format.ManifestChain;
-import io.cyxcloud.backup.files.DiskBackup;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.admin.keys.KeyNeeds;
+import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.ManifestChain;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.restore.RestorePlan;
@@ -32,12 +26,15 @@ import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -51,8 +48,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -100,7 +100,7 @@ class DisasterIT {
                 .contains("is used without --from");
         assertThat(recover(0, disks, "--from=" + export, "--yes", "--accept-loss"))
                 .contains("a checkpoint and", "of log 000000-");
-Map<String, byte[]> contents;
+        Map<String, byte[]> contents;
         try (MachineCluster cluster = start(scratch);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             assertThat(IntegrityView.read(cluster.kafka()))
@@ -112,38 +112,41 @@ Map<String, byte[]> contents;
             }
             assertExportIsBounded(cluster, objects, export);
             awaitOnlyUncountedShards(cluster);
-contents = growAndOverwrite(cluster, objects);
-awaitBackup(cluster, objects);
-}
+            contents = growAndOverwrite(cluster, objects);
+            awaitBackup(cluster, objects);
+        }
 
-// The last checkpoint has one partition, so the growth is folded again.
-loseLog(disks);
-Path salvaged = directory.resolve("grown");
-var _ = Commands.salvage(scratch.resolve("data").toString(), "--to=" + salvaged);
-contents.forEach((key, body) -> assertThat(salvaged.resolve("drill", key)).hasBinaryContent(body));
-assertThat(recover(0, disks, "--yes")).contains("of log 000002-");
-try (MachineCluster cluster = start(scratch);
-TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
-assertGrownAndIntact(cluster, objects, contents);
-}
-}
+        // The last checkpoint has one partition, so the growth is folded again.
+        loseLog(disks);
+        Path salvaged = directory.resolve("grown");
+        var _ = Commands.salvage(scratch.resolve("data").toString(), "--to=" + salvaged);
+        contents.forEach(
+                (key, body) -> assertThat(salvaged.resolve("drill", key)).hasBinaryContent(body));
+        assertThat(recover(0, disks, "--yes")).contains("of log 000002-");
+        try (MachineCluster cluster = start(scratch);
+                TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            assertGrownAndIntact(cluster, objects, contents);
+        }
+    }
 
     /** The recovered metadata also names the backup files of the lost log. */
     @Test
     @Tag("long")
-    void aRecoveredClusterGrowsRewrapsItsKeysAndRecoversAgain(@TempDir Path directory) throws Exception {
+    void aRecoveredClusterGrowsRewrapsItsKeysAndRecoversAgain(@TempDir Path directory)
+            throws Exception {
         Path scratch = directory.resolve("drill");
         // Objects written just before the disaster survive only if a backup step has them.
         int lateCount = drill(scratch).required("lateRecoveredCount").asInt();
         List<Disk> disks;
         Map<String, byte[]> contents;
-try (MachineCluster cluster = start(scratch);
-TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
-disks = cluster.disks();
-for (String key : objects.keys()) {
-assertThat(scratch.resolve("salvaged/drill/" + key)).hasBinaryContent(objects.get(key));
-}
-contents = growAndOverwrite(cluster, objects);
+        try (MachineCluster cluster = start(scratch);
+                TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            disks = cluster.disks();
+            for (String key : objects.keys()) {
+                assertThat(scratch.resolve("salvaged/drill/" + key))
+                        .hasBinaryContent(objects.get(key));
+            }
+            contents = growAndOverwrite(cluster, objects);
             var _ = Commands.output("keys", "rotate", cluster.option());
             // A role may write with the old version until it has reloaded the key file.
             Awaitility.await("the rewrap")
@@ -163,66 +166,84 @@ contents = growAndOverwrite(cluster, objects);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             // The drill also writes a marker.
             assertThat(objects.keys()).hasSize(OBJECTS + lateCount + 1).contains("marker");
-assertGrownAndIntact(cluster, objects, contents);
-assertThat(needsOfRetiredKey(cluster).versionCount()).isZero();
-}
+            assertGrownAndIntact(cluster, objects, contents);
+            assertThat(needsOfRetiredKey(cluster).versionCount()).isZero();
+        }
 
-// The export precedes the growth, so the disks have shards of partitions that it lacks.
-loseLog(disks);
-var _ = recover(0, disks, "--from=" + scratch.resolve("export"), "--yes", "--accept-loss");
-try (MachineCluster cluster = start(scratch);
-TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
-assertThat(objects.keys()).hasSize(OBJECTS);
-objects.put("new", 2 << 20);
-awaitOnlyUncountedShards(cluster);
-}
+        // The export precedes the growth, so the disks have shards of partitions that it lacks.
+        loseLog(disks);
+        var _ = recover(0, disks, "--from=" + scratch.resolve("export"), "--yes", "--accept-loss");
+        try (MachineCluster cluster = start(scratch);
+                TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            assertThat(objects.keys()).hasSize(OBJECTS);
+            objects.put("new", 2 << 20);
+            awaitOnlyUncountedShards(cluster);
+        }
     }
 
-/** Replaces half of the objects by inline, packed and streamed ones, and returns all. */
-private static Map<String, byte[]> growAndOverwrite(MachineCluster cluster, TestBucketClient objects) {
-Map<String, byte[]> contents = new HashMap<>();
-List<String> keys = objects.keys();
-keys.forEach(key -> contents.put(key, objects.get(key)));
-var _ = Commands.output("topics", "grow", "4", "--yes", cluster.option());
-for (int i = 0; i < keys.size(); i += 2) {
-byte[] body = TestBucketClient.content(keys.get(i), List.of(100, 50_000, 2 << 20).get(i % 3));
-var _ = objects.put(keys.get(i), body);
-contents.put(keys.get(i), body);
-}
-return contents;
-}
+    /** Replaces half of the objects by inline, packed and streamed ones, and returns all. */
+    private static Map<String, byte[]> growAndOverwrite(
+            MachineCluster cluster, TestBucketClient objects) {
+        Map<String, byte[]> contents = new HashMap<>();
+        List<String> keys = objects.keys();
+        keys.forEach(key -> contents.put(key, objects.get(key)));
+        var _ = Commands.output("topics", "grow", "4", "--yes", cluster.option());
+        for (int i = 0; i < keys.size(); i += 2) {
+            byte[] body =
+                    TestBucketClient.content(keys.get(i), List.of(100, 50_000, 2 << 20).get(i % 3));
+            var _ = objects.put(keys.get(i), body);
+            contents.put(keys.get(i), body);
+        }
+        return contents;
+    }
 
-/** Waits for a step that begins after this call. Only a change causes one. */
-private static void awaitBackup(MachineCluster cluster, TestBucketClient objects) throws Exception {
-long sinceMs = System.currentTimeMillis();
-try (DiskBackup files = DiskBackup.ofCluster(cluster.configuration(PeerRole.OPERATOR).load())) {
-LogBackup backup = new LogBackup(files, LogBackup.logs(files).getLast());
-Awaitility.await("the backup").atMost(TestServer.WAIT_MAX).pollInterval(Duration.ofSeconds(1)).until(() -> {
-objects.delete("absent");
-return backup.steps().last().map(ManifestChain.Link::manifest).filter(step -> step.consistent() && step.createdMs() > sinceMs).isPresent();
-});
-}
-}
+    /** Waits for a step that begins after this call. Only a change causes one. */
+    private static void awaitBackup(MachineCluster cluster, TestBucketClient objects)
+            throws Exception {
+        long sinceMs = System.currentTimeMillis();
+        try (DiskBackup files =
+                DiskBackup.ofCluster(cluster.configuration(PeerRole.OPERATOR).load())) {
+            LogBackup backup = new LogBackup(files, LogBackup.logs(files).getLast());
+            Awaitility.await("the backup")
+                    .atMost(TestServer.WAIT_MAX)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        objects.delete("absent");
+                        return backup.steps()
+                                .last()
+                                .map(ManifestChain.Link::manifest)
+                                .filter(step -> step.consistent() && step.createdMs() > sinceMs)
+                                .isPresent();
+                    });
+        }
+    }
 
-private static void assertGrownAndIntact(MachineCluster cluster, TestBucketClient objects, Map<String, byte[]> contents) throws InterruptedException {
-assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(contents.keySet());
-contents.forEach((key, body) -> assertThat(objects.get(key)).as(key).isEqualTo(body));
-FoldCommits.awaitEvents(cluster.kafka(), AggregateKind.OBJECTS);
-List<ObjectEvent> commits = new ArrayList<>();
-EventTail.readAll(cluster.kafka(), Topics.OBJECT_EVENTS, (_, _, event) -> commits.add(event));
-commits.removeIf(event -> !(event instanceof ObjectEvent.ObjectCommitted));
-assertThat(commits).doesNotHaveDuplicates();
-var _ = Commands.output("log", "checkpoint", cluster.option());
-IntegrityState log = IntegrityView.read(cluster.kafka());
-assertThat(log.finding()).isNull();
-assertThat(log.commandEnds()).hasSize(4);
-}
+    private static void assertGrownAndIntact(
+            MachineCluster cluster, TestBucketClient objects, Map<String, byte[]> contents)
+            throws InterruptedException {
+        assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(contents.keySet());
+        contents.forEach((key, body) -> assertThat(objects.get(key)).as(key).isEqualTo(body));
+        FoldCommits.awaitEvents(cluster.kafka(), AggregateKind.OBJECTS);
+        List<ObjectEvent> commits = new ArrayList<>();
+        EventTail.readAll(
+                cluster.kafka(), Topics.OBJECT_EVENTS, (_, _, event) -> commits.add(event));
+        commits.removeIf(event -> !(event instanceof ObjectEvent.ObjectCommitted));
+        assertThat(commits).doesNotHaveDuplicates();
+        var _ = Commands.output("log", "checkpoint", cluster.option());
+        IntegrityState log = IntegrityView.read(cluster.kafka());
+        assertThat(log.finding()).isNull();
+        assertThat(log.commandEnds()).hasSize(4);
+    }
 
-/** The shards that were written after an export stay, so that they can be salvaged. */
-private static void awaitOnlyUncountedShards(MachineCluster cluster) {
-VerifyRunner verify = new VerifyRunner(cluster);
-Awaitility.await("the audit").atMost(TestServer.WAIT_MAX).untilAsserted(() -> assertThat(verify.differences()).allMatch(one -> one.startsWith("shard-uncounted")));
-}
+    /** The shards that were written after an export stay, so that they can be salvaged. */
+    private static void awaitOnlyUncountedShards(MachineCluster cluster) {
+        VerifyRunner verify = new VerifyRunner(cluster);
+        Awaitility.await("the audit")
+                .atMost(TestServer.WAIT_MAX)
+                .untilAsserted(() ->
+                        assertThat(verify.differences())
+                                .allMatch(one -> one.startsWith("shard-uncounted")));
+    }
 
     private static JsonNode drill(Path scratch) throws IOException {
         StringWriter err = new StringWriter();
@@ -316,7 +337,8 @@ Awaitility.await("the audit").atMost(TestServer.WAIT_MAX).untilAsserted(() -> as
     }
 
     private static MachineCluster start(Path scratch) throws Exception {
-        return MachineCluster.start(scratch.resolve("data"), 4, "log.checkpoints=true", "log.backupEvery=5s");
+        return MachineCluster.start(
+                scratch.resolve("data"), 4, "log.checkpoints=true", "log.backupEvery=5s");
     }
 
     private static void loseLog(List<Disk> disks) throws IOException {

@@ -1,7 +1,5 @@
 package io.cyxcloud.tools.salvage;
 
-import io.cyxcloud.placement.object.GrowthTables;
-import java.util.BitSet;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -20,6 +18,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.bucket.BucketTables;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
+import io.cyxcloud.placement.object.GrowthTables;
 import io.cyxcloud.placement.object.StoredVersions;
 import io.cyxcloud.placement.replay.ReplayedPartition;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -37,6 +36,7 @@ import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,20 +145,21 @@ final class LoggedObjects {
                             .names();
         }
         BitSet collected = new BitSet();
-for (int p = 0; p < objectPartitions; p = collected.nextClearBit(p + 1)) {
-try (CloseableStack opened = new CloseableStack()) {
-Rows stored = open(plan, MetadataTable.OBJECTS, p, limits, commands, opened);
-int count = new GrowthTables(stored, p, limits.objectPartitionCount()).layout().count();
-if (count == 0) {
-throw new IOException("object partition " + p + " has not received its rows");
-}
-collect(new StoredVersions(stored), names);
-// In a growth, a parent has its children's keys until it takes the new count.
-for (int child = p + count; child < objectPartitions; child += count) {
-collected.set(child);
-}
-}
-}
+        for (int p = 0; p < objectPartitions; p = collected.nextClearBit(p + 1)) {
+            try (CloseableStack opened = new CloseableStack()) {
+                Rows stored = open(plan, MetadataTable.OBJECTS, p, limits, commands, opened);
+                int count =
+                        new GrowthTables(stored, p, limits.objectPartitionCount()).layout().count();
+                if (count == 0) {
+                    throw new IOException("object partition " + p + " has not received its rows");
+                }
+                collect(new StoredVersions(stored), names);
+                // In a growth, a parent has its children's keys until it takes the new count.
+                for (int child = p + count; child < objectPartitions; child += count) {
+                    collected.set(child);
+                }
+            }
+        }
     }
 
     private static String input(MetadataTable table) {

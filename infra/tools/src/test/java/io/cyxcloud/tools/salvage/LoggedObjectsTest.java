@@ -2,10 +2,6 @@ package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.GrowthStep;
-import io.cyxcloud.events.topic.RecordKeys;
-import java.util.stream.Stream;
 import io.cyxcloud.backup.files.MemoryDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
@@ -18,13 +14,16 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.object.GrowthStep;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectContent;
 import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
@@ -45,6 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,26 +110,48 @@ class LoggedObjectsTest {
         assertThat(lines.getLast()).contains("too few shards");
     }
 
-/** The child adopts no rows here, so its key is found only while the parent owns it. */
-@Test
-void inAGrowthOnlyTheOwnerOfAKeyIsRead(@TempDir Path directory) throws IOException {
-BackupStore store = twoSteps(directory);
-SampleExport steps = new SampleExport(store.under(STEPS));
-String moving = Stream.iterate("k", key -> key + "k").filter(key -> RecordKeys.partition(RecordKeys.ofObject(BUCKET, key), 2) == 1).findFirst().orElseThrow();
-var _ = steps.add(3, true, List.of(put(2, moving), step(0, 3, GrowthStep.BEGIN), step(1, 0, GrowthStep.CLEAR), step(0, 4, GrowthStep.SEAL)));
-assertThat(read(store).hasFailed()).isFalse();
-assertThat(keys()).containsExactly("first", moving, "second");
+    /** The child adopts no rows here, so its key is found only while the parent owns it. */
+    @Test
+    void inAGrowthOnlyTheOwnerOfAKeyIsRead(@TempDir Path directory) throws IOException {
+        BackupStore store = twoSteps(directory);
+        SampleExport steps = new SampleExport(store.under(STEPS));
+        String moving =
+                Stream.iterate("k", key -> key + "k")
+                        .filter(key ->
+                                RecordKeys.partition(RecordKeys.ofObject(BUCKET, key), 2) == 1)
+                        .findFirst()
+                        .orElseThrow();
+        var _ =
+                steps.add(
+                        3,
+                        true,
+                        List.of(
+                                put(2, moving),
+                                step(0, 3, GrowthStep.BEGIN),
+                                step(1, 0, GrowthStep.CLEAR),
+                                step(0, 4, GrowthStep.SEAL)));
+        assertThat(read(store).hasFailed()).isFalse();
+        assertThat(keys()).containsExactly("first", moving, "second");
 
-var last = new ObjectCommand.AdoptRows(new CommandId(new UUID(3, 0)), 2, 0, Bytes.EMPTY, CIPHERTEXT, List.of(), 5);
-var _ = steps.add(4, true, List.of(logged(Topics.OBJECT_COMMANDS, 1, 1, last), step(0, 5, GrowthStep.SWITCH)));
-assertThat(read(store).hasFailed()).isFalse();
-assertThat(keys()).doesNotContain(moving);
-}
+        var last =
+                new ObjectCommand.AdoptRows(
+                        new CommandId(new UUID(3, 0)), 2, 0, Bytes.EMPTY, CIPHERTEXT, List.of(), 5);
+        var _ =
+                steps.add(
+                        4,
+                        true,
+                        List.of(
+                                logged(Topics.OBJECT_COMMANDS, 1, 1, last),
+                                step(0, 5, GrowthStep.SWITCH)));
+        assertThat(read(store).hasFailed()).isFalse();
+        assertThat(keys()).doesNotContain(moving);
+    }
 
-private static LoggedRecord step(int partition, int offset, GrowthStep step) {
-var command = new ObjectCommand.AdvanceGrowth(new CommandId(new UUID(4, offset)), 2, 0, step);
-return logged(Topics.OBJECT_COMMANDS, partition, offset, command);
-}
+    private static LoggedRecord step(int partition, int offset, GrowthStep step) {
+        var command =
+                new ObjectCommand.AdvanceGrowth(new CommandId(new UUID(4, offset)), 2, 0, step);
+        return logged(Topics.OBJECT_COMMANDS, partition, offset, command);
+    }
 
     private LoggedObjects read(BackupStore backup) {
         try (Scratch scratch = new Scratch()) {
@@ -163,8 +185,15 @@ return logged(Topics.OBJECT_COMMANDS, partition, offset, command);
                                         null,
                                         null,
                                         List.of()),
-                                new LoggedRecord(Topics.WITH_INITIAL_COUNT.baseName(), 0, 0, 1, null, null, List.of()),
-logged(Topics.BUCKET_COMMANDS, 0, 0, create),
+                                new LoggedRecord(
+                                        Topics.WITH_INITIAL_COUNT.baseName(),
+                                        0,
+                                        0,
+                                        1,
+                                        null,
+                                        null,
+                                        List.of()),
+                                logged(Topics.BUCKET_COMMANDS, 0, 0, create),
                                 put(0, "first")));
         var _ = steps.add(2, true, List.of(put(1, "second")));
         return store;
@@ -181,7 +210,10 @@ logged(Topics.BUCKET_COMMANDS, 0, 0, create),
                                 "etag", Map.of(), new Inline(dataKey, CIPHERTEXT, 1)),
                         ObjectAttributes.DEFAULT);
         return logged(
-                Topics.OBJECT_COMMANDS, 0, offset, CommitObject.withoutAnnotations(
+                Topics.OBJECT_COMMANDS,
+                0,
+                offset,
+                CommitObject.withoutAnnotations(
                         new CommandId(id), BUCKET, key, version, new WriteCondition.Always()));
     }
 
@@ -190,7 +222,9 @@ logged(Topics.BUCKET_COMMANDS, 0, 0, create),
         byte[] marker =
                 RecordMarker.of(topic.name(), value).lastHeader(RecordMarker.HEADER).value();
         return new LoggedRecord(
-                topic.baseName(), partition, offset,
+                topic.baseName(),
+                partition,
+                offset,
                 1,
                 Bytes.copyOf(new byte[1]),
                 Bytes.copyOf(value),

@@ -41,12 +41,12 @@ class ObjectCompactionTest {
                 .containsExactly(version(1, false), attribute(1), version(2, true));
     }
 
-@Test
-void eachPartitionKeepsItsShareOfASize() {
-var parent = new ObjectEvent.SharedSizeChanged(Given.BUCKET, 0, 2, 20);
-var child = new ObjectEvent.SharedSizeChanged(Given.BUCKET, 1, -1, -10);
-assertThat(keep(parent, child)).containsExactly(parent, child);
-}
+    @Test
+    void eachPartitionKeepsItsShareOfASize() {
+        var parent = new ObjectEvent.SharedSizeChanged(Given.BUCKET, 0, 2, 20);
+        var child = new ObjectEvent.SharedSizeChanged(Given.BUCKET, 1, -1, -10);
+        assertThat(keep(parent, child)).containsExactly(parent, child);
+    }
 
     private static List<ObjectEvent> keep(ObjectEvent... events) {
         return Compactions.keep(List.of(events), event -> event, List.of());

@@ -187,16 +187,16 @@ class AdminCommandDeciderTest {
 
     @Test
     void drainWaitsForNewPartitions() {
-assertAccepted(drain(N0), new DiskDraining(N0, nowMs));
-assertThat(advance(DRAIN_MS_MIN)).isEmpty();
-membership.onGrowth(2 * PARTITIONS);
-reportShardCount(N0, 0, membership.map().epoch());
-reportShardCount(N0, 0, membership.map().epoch());
-assertThat(advance(1_000)).isEmpty();
-}
+        assertAccepted(drain(N0), new DiskDraining(N0, nowMs));
+        assertThat(advance(DRAIN_MS_MIN)).isEmpty();
+        membership.onGrowth(2 * PARTITIONS);
+        reportShardCount(N0, 0, membership.map().epoch());
+        reportShardCount(N0, 0, membership.map().epoch());
+        assertThat(advance(1_000)).isEmpty();
+    }
 
-@Test
-void drainCompletesAfterTwoEmptyScansPerPartition() {
+    @Test
+    void drainCompletesAfterTwoEmptyScansPerPartition() {
         assertAccepted(drain(N0), new DiskDraining(N0, nowMs));
         assertThat(health(N0)).isEqualTo(DiskHealth.DRAINING);
         assertAccepted(drain(N0)); // Already draining.
