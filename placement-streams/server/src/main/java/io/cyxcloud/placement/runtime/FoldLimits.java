@@ -11,13 +11,8 @@ import java.util.function.IntSupplier;
  *
  * @param garbage applies only until the log has settings. It must not come from the configuration,
  *     or a replay would depend on it
-<<<<<<< HEAD
- * @param objectPartitionCount the number of partitions of the object command topic
- * @param chunkPartitions returns the current partition count of the placements, without blocking
-=======
  * @param objectPartitionCount the number of object partitions that the cluster began with
- * @param chunkPartitionCount the number of partitions of the placement topic
->>>>>>> growth-routing
+ * @param chunkPartitions returns the current partition count of the placements, without blocking
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
  *     block for long
  * @param emittedOffsets queried by tasks that start with an empty store
