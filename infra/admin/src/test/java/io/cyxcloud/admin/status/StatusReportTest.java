@@ -2,6 +2,10 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.admin.status.core.StoredTotals;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
@@ -70,5 +74,20 @@ class StatusReportTest {
                 .contains("backlog     drain: 2.0 KiB, 32 s to go", "garbage: unknown")
                 .doesNotContain("repair:", "counted 0 s ago");
         assertThat(StatusJson.of(status).at("/redundancy/recounting").asBoolean()).isTrue();
+    }
+
+    @Test
+    void advisesMorePartitionsUntilTheyGrow() {
+        LayoutRow two = LayoutRow.initial(0, 2);
+        var copying = new LayoutRow(GrowthPhase.COPYING, 2, 8, 0, Bytes.EMPTY, 0);
+        assertThat(partitions(two, 100_000_000, 10_000)).isEmpty();
+        assertThat(partitions(two, 100_000_001, 0)).contains("topics grow");
+        assertThat(partitions(two, 0, 10_001)).contains("topics grow");
+        assertThat(partitions(LayoutRow.initial(0, 64), Long.MAX_VALUE, 0)).isEmpty();
+        assertThat(partitions(copying, 100_000_001, 0)).isEqualTo("growing to 8: copying rows");
+    }
+
+    private static String partitions(LayoutRow layout, long objectCount, double commandRate) {
+        return StatusReport.partitions(new StoredTotals(1, objectCount, 0, layout), new LogRates(commandRate, 0)).orElse("");
     }
 }

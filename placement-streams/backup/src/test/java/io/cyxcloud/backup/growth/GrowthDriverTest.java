@@ -1,0 +1,243 @@
+package io.cyxcloud.backup.growth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.cyxcloud.events.object.ObjectAttributes;
+import java.util.concurrent.CompletableFuture;
+import io.cyxcloud.events.object.GrowthStep;
+import org.junit.jupiter.api.Test;
+import io.cyxcloud.events.value.VersionId;
+import java.util.UUID;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.placement.api.CommandLog;
+import java.util.HashMap;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import java.util.List;
+import java.util.Set;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.WriteCondition;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import java.util.concurrent.ConcurrentHashMap;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import java.util.stream.IntStream;
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.cyxcloud.events.value.CommandId;
+import org.junit.jupiter.api.function.Executable;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.object.ObjectCommand.AdoptRows;
+import io.cyxcloud.events.object.ObjectCommand.AdvanceGrowth;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
+import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
+
+class GrowthDriverTest {
+    private static final BucketId BUCKET = new BucketId(new UUID(1, 2));
+    private static final int TARGET = 8;
+    private static final int STEPS_MAX = 100;
+
+    @Test
+    void aBarrierSeparatesAllStepsAndEventsPrecedeTheSwitch() throws Exception {
+        var cluster = new Cluster(1);
+        cluster.finish();
+        assertThat(String.join(" ", cluster.trace))
+                .isEqualTo(
+                        "chunks | BEGIN | BEGIN | CLEAR | rows | SEAL | SEAL | rows last events | SWITCH | SWITCH | OPEN | OPEN | PRUNE | PRUNE");
+    }
+
+    @Test
+    void copiesManyPagesWhileClientsWrite() throws Exception {
+        var cluster = new Cluster(400);
+        cluster.finish();
+        assertThat(cluster.appendCount.get()).isGreaterThan(appendCount() + 5 * TARGET);
+    }
+
+    @Test
+    void anotherDriverContinuesAfterAnyAppend() throws Exception {
+        for (int at = appendCount(); at > 0; at--) {
+            var cluster = new Cluster(16);
+            cluster.beforeAppend(at, () -> {
+                throw new MetadataUnavailableException("killed");
+            });
+            assertThatThrownBy(cluster::finish).hasMessage("killed");
+            cluster.generation += at % 2;
+            cluster.finish();
+        }
+    }
+
+    @Test
+    void aDriverThatPausesAtAnyAppendHarmsNothing() throws Exception {
+        for (int at = appendCount(); at > 0; at--) {
+            var cluster = new Cluster(16);
+            cluster.beforeAppend(at, cluster::finish);
+            cluster.finish();
+        }
+    }
+
+    @Test
+    void rowsOfAnEarlierGenerationAreNeverServed() throws Exception {
+        var cluster = new Cluster(16);
+        GrowthDriver stale = cluster.driver(TARGET);
+        cluster.generation++;
+        assertThatThrownBy(() -> cluster.drive(stale)).hasMessageContaining("new generation");
+        assertThat(cluster.trace).doesNotContain("last");
+        cluster.trace.clear();
+        cluster.finish();
+        assertThat(cluster.trace).startsWith("|", "CLEAR");
+    }
+
+    @Test
+    void reportsAChildWhoseParentHasLostItsSeal() throws Exception {
+        var cluster = new Cluster(1);
+        cluster.send(2, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.CLEAR));
+        cluster.send(2, new AdoptRows(newId(), TARGET, 0, Bytes.EMPTY, Bytes.ofHex("7a"), List.of(), 1));
+        assertThatThrownBy(cluster::finish).hasMessageContaining("backup");
+        assertThat(cluster.trace).containsExactly("loss");
+    }
+
+    @Test
+    void refusesACountThatIsNoDoubling() throws Exception {
+        assertThatThrownBy(new Cluster(1).driver(6)::step).hasMessageContaining("[4, 8, 16, 32, 64]");
+    }
+
+    private static int appendCount() throws InterruptedException {
+        var cluster = new Cluster(16);
+        cluster.finish();
+        return cluster.appendCount.get();
+    }
+
+    private static CommandId newId() {
+        return new CommandId(UUID.randomUUID());
+    }
+
+    private static final class Cluster implements GrowthDriver.Cluster, CommandLog {
+        private final InMemoryPlacement placement = new InMemoryPlacement();
+        private final Metadata client = placement.metadata();
+        private final Set<String> keys = ConcurrentHashMap.newKeySet();
+        private final List<String> trace = new CopyOnWriteArrayList<>();
+        private final AtomicInteger appendCount = new AtomicInteger();
+        private final Map<Integer, Executable> faults = new HashMap<>();
+        private long generation;
+
+        Cluster(int keyCount) {
+            client.execute(new CreateBucket(newId(), "b", BUCKET, "owner", "", 1));
+            IntStream.range(0, keyCount).forEach(_ -> put());
+            placement.addPartitions(TARGET);
+        }
+
+        void beforeAppend(int number, Executable fault) {
+            faults.put(number, fault);
+        }
+
+        GrowthDriver driver(int target) throws InterruptedException {
+            return new GrowthDriver(new RetryingQueryClient(placement.route()), this, this, target);
+        }
+
+        void drive(GrowthDriver driver) throws InterruptedException {
+            for (int steps = 0; driver.step(); steps++) {
+                assertThat(steps).isLessThan(STEPS_MAX);
+                if (layout(0).phase().isWritable()) {
+                    put();
+                }
+            }
+        }
+
+        void finish() throws InterruptedException {
+            drive(driver(TARGET));
+            assertThat(IntStream.range(0, TARGET).mapToObj(this::layout))
+                    .allMatch(one -> one.phase() == GrowthPhase.STABLE && one.count() == TARGET);
+            assertThat(keys).allMatch(key -> client.object(BUCKET, key).isPresent());
+        }
+
+        private LayoutRow layout(int partition) {
+            var response = placement.route().query(new FindLayout(partition), GrowthDriver.TIMEOUT);
+            return ((LayoutResponse) response).layout();
+        }
+
+        private void put() {
+            String key = "key-" + keys.size();
+            var dataKey = new WrappedKey("k", Bytes.EMPTY, Bytes.ofHex("%016x".formatted(keys.size())));
+            var body = new ObjectBody.Inline(dataKey, Bytes.copyOf(new byte[16_000]), 16_000);
+            var version =
+                    new ObjectVersion(
+                            new ObjectIdentity(new VersionId(UUID.randomUUID()), 1),
+                            ObjectContent.withoutParts("e", Map.of(), body),
+                            ObjectAttributes.DEFAULT);
+            client.execute(CommitObject.withoutAnnotations(newId(), BUCKET, key, version, new WriteCondition.Always()));
+            keys.add(key);
+        }
+
+        void send(int partition, ObjectCommand command) {
+            placement.append(Topics.OBJECT_COMMANDS, partition, new byte[1], command).join();
+        }
+
+        private synchronized void record(String event) {
+            if (trace.isEmpty() || !trace.getLast().equals(event)) {
+                trace.add(event);
+            }
+        }
+
+        @Override
+        public <T> CompletableFuture<LogPosition> append(Topic<T> topic, int partition, byte[] key, T value) {
+            try {
+                faults.getOrDefault(appendCount.incrementAndGet(), () -> {}).execute();
+            } catch (Throwable e) {
+                throw new MetadataUnavailableException(String.valueOf(e.getMessage()), e);
+            }
+            record(
+                    switch (value) {
+                        case AdvanceGrowth advance -> advance.step().name();
+                        case AdoptRows page when page.offsetBase() > 0 -> "last";
+                        default -> "rows";
+                    });
+            return placement.append(topic, partition, key, value);
+        }
+
+        @Override
+        public int partitionCount(Topic<?> topic) {
+            return placement.partitionCount(topic);
+        }
+
+        @Override
+        public long generation() {
+            return generation;
+        }
+
+        @Override
+        public void appendBarrier() {
+            record("|");
+        }
+
+        @Override
+        public void awaitChunkPartitions(int count) {
+            record("chunks");
+        }
+
+        @Override
+        public void awaitEvents() {
+            record("events");
+        }
+
+        @Override
+        public void requireLogSpace() {}
+
+        @Override
+        public void reportLoss(long generation, String finding) {
+            record("loss");
+        }
+    }
+}
