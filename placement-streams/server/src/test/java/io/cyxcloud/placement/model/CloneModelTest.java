@@ -21,7 +21,6 @@ import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.AnnotationsChanged;
-import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.SharedSizeChanged;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -40,6 +39,7 @@ import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectWritten;
+import io.cyxcloud.placement.api.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.query.VersionsQuery;
@@ -65,8 +65,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs random changes on a family of buckets, snapshots and forks, and compares each with a map.
@@ -99,9 +100,19 @@ final class CloneModelTest {
         model.put(at.bucket, new TreeMap<>());
     }
 
-    @RepeatedTest(4)
-    void everyMemberKeepsExactlyItsOwnObjects() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 2, 4, 8})
+    void everyMemberKeepsExactlyItsOwnObjects(int finalPartitionCount) {
+        var growth = new RandomGrowth(at, random);
         for (int step = 0; step < 250; step++) {
+            if (finalPartitionCount > PackFixture.OBJECT_PARTITIONS) {
+                switch (step) {
+                    case 60 -> growth.begin(finalPartitionCount);
+                    case 140 -> growth.switchOver();
+                    case 200 -> growth.prune();
+                    default -> growth.step();
+                }
+            }
             at.repeatsEvents = random.nextInt(4) == 0;
             step(pick(members(false)), pick(KEYS));
             if (step % 10 == 0) {
@@ -354,7 +365,7 @@ final class CloneModelTest {
         });
         objects(bucket).remove(key);
         snapshotsOf(bucket).forEach(snapshot -> objects(snapshot).remove(key));
-        for (int partition = 0; partition < PackFixture.OBJECT_PARTITIONS; partition++) {
+        for (int partition = 0; partition < at.layout(0).count(); partition++) {
             assertThat(
                             at.metadata
                                     .keyUses(
@@ -403,11 +414,15 @@ final class CloneModelTest {
                                             at.nowMs,
                                             one.name(),
                                             false)));
-            at.broadcast(() -> new FenceBucket(at.command(), id, new DeletionId(id.value())));
+            long inheritedCount = 0;
+            for (int partition = 0; partition < at.layout(0).count(); partition++) {
+                var fence = new FenceBucket(at.command(), id, new DeletionId(id.value()));
+                var fenced = (PartitionFenced) at.execute(partition, fence);
+                assertThat(fenced.empty()).as("seed %d", seed).isTrue();
+                inheritedCount += fenced.inheritedCount();
+            }
+            assertThat(inheritedCount).as("seed %d", seed).isZero();
             deleted.add(id);
-            assertThat(at.events)
-                    .as("seed %d", seed)
-                    .noneMatch(event -> event instanceof BucketFenced fenced && !fenced.empty());
         }
         model.remove(id);
     }

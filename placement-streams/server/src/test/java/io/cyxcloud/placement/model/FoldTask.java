@@ -8,6 +8,7 @@ import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.FoldProcessor;
 import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.SourceSeek;
+import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
@@ -17,13 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
-import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
-import org.apache.kafka.streams.state.KeyValueIterator;
 
 /** A real processor with its store and its read position in each input log. */
 public final class FoldTask {
@@ -137,9 +137,14 @@ public final class FoldTask {
 
     /** Returns the records forwarded to a topic. */
     <T> List<T> peek(Topic<T> topic) {
+        return peek(topic, _ -> true);
+    }
+
+    <T> List<T> peek(Topic<T> topic, IntPredicate toPartition) {
         AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
         return context.forwarded().stream()
                 .filter(f -> f.childName().orElseThrow().equals(kind.sink(topic)))
+                .filter(f -> toPartition.test(f.record().key().partition()))
                 .map(f -> codec.decode(f.record().value()))
                 .toList();
     }
@@ -154,12 +159,14 @@ public final class FoldTask {
         Map<String, String> rows = new TreeMap<>();
         for (int i = 0; i < tables.length(); i++) {
             Bytes from = StoreKeys.table(tables.charAt(i));
-            try (KeyValueIterator<Bytes, byte[]> all = store.range(from, StoreKeys.after(from))) {
-                while (all.hasNext()) {
-                    KeyValue<Bytes, byte[]> row = all.next();
-                    rows.put(row.key.toString(), HexFormat.of().formatHex(row.value));
-                }
-            }
+            new Rows(store)
+                    .scan(
+                            from,
+                            StoreKeys.after(from),
+                            (key, row) -> {
+                                rows.put(key.toString(), HexFormat.of().formatHex(row));
+                                return true;
+                            });
         }
         return rows;
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.disk.DiskCommand.DeleteShards;
 import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -54,6 +55,7 @@ import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.BucketState.BucketActive;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.client.PurgeClient;
@@ -97,12 +99,14 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     static final int ENTRY_BYTES = 16;
 
     final Metadata metadata;
+    final QueryService queries;
     final PurgeClient purges;
     final StateCounts counts;
     final BucketId bucket;
     final FoldTask chunks;
     final List<FoldTask> objects = new ArrayList<>();
     final List<ObjectEvent> events = new ArrayList<>();
+    final List<ObjectNotification> notifications = new ArrayList<>();
     final Set<StreamId> deleted = new HashSet<>();
     final Set<ChunkId> deletedChunks = new HashSet<>();
     final List<Integer> requestedTicks = new ArrayList<>();
@@ -119,21 +123,18 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     private final TopicLog<BucketCommand> bucketCommands =
             new TopicLog<>(Topics.BUCKET_COMMANDS, 0);
     private final FoldTask buckets;
+    private final Path directory;
+    private final FoldLimits limits;
     private long idCount = 100;
 
     PackFixture(Path directory) {
-        FoldLimits limits = limits(HORIZON_MS, requestedTicks::add);
-        for (int i = 0; i < OBJECT_PARTITIONS; i++) {
-            commands.add(new TopicLog<>(Topics.OBJECT_COMMANDS, i));
-            objects.add(
-                    FoldTask.of(
-                            directory,
-                            AggregateKind.OBJECTS,
-                            served,
-                            limits,
-                            i,
-                            List.of(commands.get(i))));
-        }
+        this(directory, OBJECT_PARTITIONS);
+    }
+
+    PackFixture(Path directory, int partitionCount) {
+        this.directory = directory;
+        limits = limits(HORIZON_MS, partitionCount, requestedTicks::add);
+        addPartitions(partitionCount);
         chunks =
                 FoldTask.of(
                         directory,
@@ -142,7 +143,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         limits,
                         0,
                         List.of(placements, streams, shardEvents));
-        var queries =
+        queries =
                 new QueryService(
                         served,
                         this,
@@ -163,6 +164,24 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         counts = new StateCounts(queries, Duration.ofMinutes(1));
         bucket = Given.BUCKET;
         setWindow(HORIZON_MS);
+    }
+
+    void addPartitions(int count) {
+        for (int i = objects.size(); i < count; i++) {
+            commands.add(new TopicLog<>(Topics.OBJECT_COMMANDS, i));
+            objects.add(
+                    FoldTask.of(
+                            directory,
+                            AggregateKind.OBJECTS,
+                            served,
+                            limits,
+                            i,
+                            List.of(commands.get(i))));
+        }
+    }
+
+    LayoutRow layout(int partition) {
+        return served.object(partition).layout();
     }
 
     static FoldSettings settings(long windowMs) {
@@ -299,13 +318,13 @@ final class PackFixture implements CommandLog, EndOffsetSource {
      */
     List<Map<String, String>> replay(Path directory, long horizonMs, String tables) {
         List<Map<String, String>> rows = new ArrayList<>();
-        for (int i = 0; i < OBJECT_PARTITIONS; i++) {
+        for (int i = 0; i < objects.size(); i++) {
             FoldTask task =
                     FoldTask.of(
                             directory,
                             AggregateKind.OBJECTS,
                             new ServedPartitions(),
-                            limits(horizonMs),
+                            limits(horizonMs, limits.objectPartitionCount(), _ -> {}),
                             i,
                             List.of(commands.get(i)));
             task.drain();
@@ -315,14 +334,14 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     static FoldLimits limits(long horizonMs) {
-        return limits(horizonMs, _ -> {});
+        return limits(horizonMs, OBJECT_PARTITIONS, _ -> {});
     }
 
-    private static FoldLimits limits(long horizonMs, IntConsumer sendIdleTick) {
+    private static FoldLimits limits(long horizonMs, int partitionCount, IntConsumer sendIdleTick) {
         return new FoldLimits(
                 MembershipLimits.DEFAULT,
                 GarbageLimits.of(horizonMs, 3 * LEASE_MS),
-                OBJECT_PARTITIONS,
+                partitionCount,
                 1,
                 sendIdleTick);
     }
@@ -387,7 +406,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     List<StoredVersion> inlineVersions(long beforeMs) {
         List<StoredVersion> versions = new ArrayList<>();
-        for (int partition = 0; partition < OBJECT_PARTITIONS; partition++) {
+        for (int partition = 0; partition < layout(0).count(); partition++) {
             Bytes cursor = Bytes.EMPTY;
             do {
                 StoredVersionsResponse page =
@@ -412,7 +431,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     }
 
     void broadcast(Supplier<ObjectCommand> command) {
-        for (int partition = 0; partition < OBJECT_PARTITIONS; partition++) {
+        for (int partition = 0; partition < layout(0).count(); partition++) {
             apply(partition, command.get());
         }
     }
@@ -454,7 +473,10 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     @Override
     public int partitionCount(Topic<?> topic) {
-        return topic.partitioning() == Topic.Partitioning.OBJECTS ? OBJECT_PARTITIONS : 1;
+        if (topic.equals(Topics.OBJECT_COMMANDS)) {
+            return objects.size();
+        }
+        return topic.equals(Topics.WITH_INITIAL_COUNT) ? limits.objectPartitionCount() : 1;
     }
 
     @Override
@@ -468,12 +490,18 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     @Override
     public void close() {}
 
+    ObjectReply execute(int partition, ObjectCommand command) {
+        long offset = apply(partition, command);
+        return served.object(partition).open().outcome(offset, command.commandId()).orElseThrow();
+    }
+
     synchronized long apply(int partition, ObjectCommand command) {
         commands.get(partition).append(command, ++nowMs);
         FoldTask task = objects.get(partition);
         task.drain();
         events.addAll(task.peek(Topics.OBJECT_EVENTS));
-        List<StreamEvent> emitted = task.take(Topics.STREAM_EVENTS);
+        List<StreamEvent> emitted = task.peek(Topics.STREAM_EVENTS, to -> to <= 0);
+        notifications.addAll(task.take(Topics.NOTIFICATIONS));
         for (int copy = repeatsEvents ? 2 : 1; copy > 0; copy--) {
             emitted.forEach(event -> streams.append(event, nowMs));
         }

@@ -65,10 +65,16 @@ public final class RandomCommands {
                                     null)));
 
     private final Random random;
+    private final String keySuffix;
     private final List<VersionName> names = new ArrayList<>();
 
     public RandomCommands(Random random) {
+        this(random, "");
+    }
+
+    RandomCommands(Random random, String keySuffix) {
         this.random = random;
+        this.keySuffix = keySuffix;
     }
 
     /** Records the version in a reply, so that later commands can refer to it. */
@@ -145,7 +151,7 @@ public final class RandomCommands {
 
     public ObjectCommand command(int number) {
         var id = Given.command(1_000_000 + number);
-        String key = "k" + random.nextInt(4);
+        String key = "k" + random.nextInt(4) + keySuffix;
         var upload = Given.upload(1 + random.nextInt(4));
         return switch (random.nextInt(18)) {
             case 12, 13, 14, 15, 16, 17 -> versionCommand(id, key, number);
