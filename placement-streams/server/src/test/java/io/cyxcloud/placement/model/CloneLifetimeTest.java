@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,6 +128,9 @@ final class CloneLifetimeTest {
         var steps = new AtomicInteger();
         InvocationHandler handler =
                 (_, method, arguments) -> {
+                    if (method.getName().equals("acrossPartitions")) {
+                        return at.metadata.acrossPartitions((IntFunction<?>) arguments[0]);
+                    }
                     Object result = method.invoke(at.metadata, arguments);
                     if (method.getName().equals("executeIn")
                             && steps.incrementAndGet() == stepCount) {
