@@ -153,7 +153,9 @@ public final class StreamFold {
                 event instanceof StreamReleased released
                         && released.purged()
                         && SystemBucket.owns(event.stream());
-        if (isFinal && row.isOwned() && isBeingDeleted(after)) {
+        // The ordinary release before it postpones a suspended deletion by the history window.
+        boolean isPostponed = row.phase() == StreamPhase.RELEASED && row.deleteRoundCount() == 0;
+        if (isFinal && (row.isOwned() || isPostponed) && isBeingDeleted(after)) {
             return lateShardFound(after, 0, 0);
         }
         return withNextDueTime(isFinal ? purged(after) : after, limits);
