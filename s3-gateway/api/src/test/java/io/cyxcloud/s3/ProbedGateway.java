@@ -121,7 +121,7 @@ final class ProbedGateway {
                                     streams,
                                     masterKey,
                                     NOW_MS,
-                                    () -> new UUID(0, ids.incrementAndGet())));
+                                    () -> new UUID(ids.incrementAndGet(), 1)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
