@@ -22,7 +22,6 @@ import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.Partitions;
-import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,12 +42,10 @@ import java.util.function.IntPredicate;
  * another deletion's fence but never remove it.
  */
 final class BucketDeletion {
-    private final RetryingQueryClient client;
     private final CommandExecutor commands;
     private final Clock clock;
 
-    BucketDeletion(RetryingQueryClient client, CommandExecutor commands, Clock clock) {
-        this.client = client;
+    BucketDeletion(CommandExecutor commands, Clock clock) {
         this.commands = commands;
         this.clock = clock;
     }

@@ -173,7 +173,7 @@ public final class RoutedMetadata implements Metadata {
         this.buckets = new BucketDirectory(client);
         this.merged = new MergedReads(client, partitions);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
-        this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
+        this.deletion = new BucketDeletion(commands, Clock.systemUTC());
         this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
         this.deadline = deadline;
         this.settingsOf = null;
