@@ -295,6 +295,10 @@ public final class ClusterStatusReader implements AutoCloseable {
         alerts.addAll(log.alerts(nowMs));
         logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
         pending.flatMap(PendingPurges::alert).ifPresent(alerts::add);
+        List<String> faults = new ArrayList<>(findings.get());
+        if (totals.isPresent() && !totals.get().layout().phase().isWritable()) {
+            faults.add("writes wait while the partition count switches");
+        }
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
@@ -311,7 +315,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 log,
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
-                HealthVerdict.of(unknown, findings.get()),
+                HealthVerdict.of(unknown, faults),
                 roles);
     }
 
