@@ -2,7 +2,6 @@ package io.cyxcloud.admin.status;
 
 import static io.cyxcloud.admin.status.StatusSource.await;
 
-import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
 import io.cyxcloud.admin.status.core.Backlog;
@@ -46,6 +45,7 @@ import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -374,8 +374,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private long unreplicated(Metadata from) throws ExecutionException, InterruptedException {
         int count = layouts.start().get().count();
         return from.counts().jobs(JobKind.REPLICATION.id("")).stream()
-                .mapToLong(job ->
-                        from.counts().unreplicated(job.spec().bucket(), count))
+                .mapToLong(job -> from.counts().unreplicated(job.spec().bucket(), count))
                 .sum();
     }
 
@@ -521,7 +520,7 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     private List<Alert> partitionAlerts(Metadata from) throws InterruptedException {
         int count = partitionCount(from);
-List<Alert> alerts = new ArrayList<>(from.counts().alerts(count, count));
+        List<Alert> alerts = new ArrayList<>(from.counts().alerts(count, count));
         for (JobRow job : from.counts().jobs(JobKind.REPLICATION.id(""))) {
             alerts.addAll(Trouble.alerts(job, System.currentTimeMillis()));
         }
@@ -542,8 +541,9 @@ List<Alert> alerts = new ArrayList<>(from.counts().alerts(count, count));
 
     private StoredTotals stored(Metadata from) throws ExecutionException, InterruptedException {
         LayoutRow layout = layouts.start().get();
-StoredSize total = from.counts().objects(layout.count());
-        return new StoredTotals(from.counts().buckets(), total.objectCount(), total.sizeBytes(), layout);
+        StoredSize total = from.counts().objects(layout.count());
+        return new StoredTotals(
+                from.counts().buckets(), total.objectCount(), total.sizeBytes(), layout);
     }
 
     private PendingPurges pendingPurges(Metadata from)

@@ -58,8 +58,10 @@ public final class StatusJson {
                     .put("buckets", status.stored().bucketCount())
                     .put("objects", status.stored().objectCount())
                     .put("bytes", status.stored().sizeBytes())
-.put("partitions", status.stored().layout().count())
-.put("growthPhase", status.stored().layout().phase().name().toLowerCase(Locale.ROOT));
+                    .put("partitions", status.stored().layout().count())
+                    .put(
+                            "growthPhase",
+                            status.stored().layout().phase().name().toLowerCase(Locale.ROOT));
         }
         PendingPurges purges = status.purges();
         if (purges == null) {

@@ -1,20 +1,19 @@
 package io.cyxcloud.admin.status;
 
-import io.cyxcloud.admin.status.core.StoredTotals;
-import io.cyxcloud.admin.status.core.LogRates;
-import java.util.Optional;
-import io.cyxcloud.backup.growth.core.GrowthPlan;
-import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskAdvice;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
+import io.cyxcloud.admin.status.core.LogRates;
 import io.cyxcloud.admin.status.core.LogRedundancy;
 import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.admin.status.core.StoredTotals;
+import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -63,7 +63,8 @@ public final class StatusReport {
                             status.stored().objectCount(),
                             status.stored().bucketCount(),
                             size(status.stored().sizeBytes())));
-            partitions(status.stored(), status.rates()).ifPresent(text -> line(out, "partitions", text));
+            partitions(status.stored(), status.rates())
+                    .ifPresent(text -> line(out, "partitions", text));
         }
         PendingPurges purges = status.purges();
         if (purges != null && purges.count() > 0) {
@@ -146,9 +147,12 @@ public final class StatusReport {
                 stored.objectCount() > count * PARTITION_OBJECTS_MAX
                         || rates.objectCommands() > count * PARTITION_COMMANDS_PER_SECOND_MAX;
         return growth(stored.layout())
-                .or(() -> isBusy && !GrowthPlan.targets(count).isEmpty()
-                        ? Optional.of(count + ", which is few for this load. Consider 'cyxcloud topics grow'.")
-                        : Optional.empty());
+                .or(() ->
+                        isBusy && !GrowthPlan.targets(count).isEmpty()
+                                ? Optional.of(
+                                        count
+                                                + ", which is few for this load. Consider 'cyxcloud topics grow'.")
+                                : Optional.empty());
     }
 
     private static void disks(StringBuilder out, String label, List<DiskStatus> disks) {

@@ -2,23 +2,23 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.placement.api.row.GrowthPhase;
-import io.cyxcloud.admin.status.core.StoredTotals;
-import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.LogRates;
 import io.cyxcloud.admin.status.core.RedundancySummary;
+import io.cyxcloud.admin.status.core.StoredTotals;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -88,6 +88,8 @@ class StatusReportTest {
     }
 
     private static String partitions(LayoutRow layout, long objectCount, double commandRate) {
-        return StatusReport.partitions(new StoredTotals(1, objectCount, 0, layout), new LogRates(commandRate, 0)).orElse("");
+        return StatusReport.partitions(
+                        new StoredTotals(1, objectCount, 0, layout), new LogRates(commandRate, 0))
+                .orElse("");
     }
 }

@@ -1,26 +1,26 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.status.StatusReport;
 import io.cyxcloud.backup.growth.GrowingTopics;
-import java.util.concurrent.Callable;
-import io.cyxcloud.runtime.log.BrokerLink;
-import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
+import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.log.IntegrityView;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.StateCounts;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.BrokerLink;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.runtime.config.CyxConfig;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
-import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.placement.api.row.LayoutRow;
-import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.placement.api.row.GrowthPhase;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.cli.options.BrokerOptions;
-import io.cyxcloud.admin.status.StatusReport;
-import io.cyxcloud.runtime.error.OperatorException;
-import java.time.Duration;
-import io.cyxcloud.placement.client.StateCounts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,7 +45,12 @@ final class GrowCommand implements Callable<Integer> {
 
     @Spec private CommandSpec spec;
 
-    @Parameters(paramLabel = "COUNT", description = "The current count times a power of two, at most " + GrowthPlan.PARTITIONS_MAX + ".")
+    @Parameters(
+            paramLabel = "COUNT",
+            description =
+                    "The current count times a power of two, at most "
+                            + GrowthPlan.PARTITIONS_MAX
+                            + ".")
     private int count;
 
     @Option(names = "--yes", description = "Skip the confirmation.")
@@ -61,7 +66,8 @@ final class GrowCommand implements Callable<Integer> {
             follow(metadata);
             return 0;
         } catch (LogUnavailableException | MetadataUnavailableException e) {
-            throw new OperatorException(e.getMessage() + ". Check 'cyxcloud status', and run this command again", e);
+            throw new OperatorException(
+                    e.getMessage() + ". Check 'cyxcloud status', and run this command again", e);
         }
     }
 
@@ -71,15 +77,24 @@ final class GrowCommand implements Callable<Integer> {
         }
         if (count != layout.targetCount()) {
             if (layout.phase() != GrowthPhase.STABLE) {
-                throw new OperatorException("wait for the growth to %d partitions to end".formatted(layout.targetCount()));
+                throw new OperatorException(
+                        "wait for the growth to %d partitions to end"
+                                .formatted(layout.targetCount()));
             }
             List<Integer> targets = GrowthPlan.targets(layout.count());
             if (!targets.contains(count)) {
                 throw new OperatorException(
                         "the partition count is %d, and %s"
-                                .formatted(layout.count(), targets.isEmpty() ? "cannot grow further" : "can grow only to one of " + targets));
+                                .formatted(
+                                        layout.count(),
+                                        targets.isEmpty()
+                                                ? "cannot grow further"
+                                                : "can grow only to one of " + targets));
             }
-            if (!yes && !Terminal.confirm("Grow from %d to %d partitions for good".formatted(layout.count(), count))) {
+            if (!yes
+                    && !Terminal.confirm(
+                            "Grow from %d to %d partitions for good"
+                                    .formatted(layout.count(), count))) {
                 throw new OperatorException("nothing was changed");
             }
         }
@@ -92,7 +107,8 @@ final class GrowCommand implements Callable<Integer> {
         String shown = "";
         LayoutRow layout = metadata.layout();
         while (layout.phase() != GrowthPhase.STABLE || layout.count() < count) {
-            String progress = StatusReport.growth(layout).orElse("waiting for the new partitions to open");
+            String progress =
+                    StatusReport.growth(layout).orElse("waiting for the new partitions to open");
             if (!progress.equals(shown)) {
                 Terminal.print(spec, progress);
                 shown = progress;

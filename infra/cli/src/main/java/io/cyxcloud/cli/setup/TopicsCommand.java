@@ -21,7 +21,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Plans, creates and lists the event log's topics on the brokers. */
-@Command(name = "topics", description = "List, create or grow the topics of the event log.", subcommands = GrowCommand.class)
+@Command(
+        name = "topics",
+        description = "List, create or grow the topics of the event log.",
+        subcommands = GrowCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class TopicsCommand implements Callable<Integer> {
     private static final String PRINCIPALS = "User:cyx-" + TopicPlan.ROLE;

@@ -108,7 +108,9 @@ class CheckpointIT {
                         new CheckpointContext(
                                 log,
                                 process.kafka(),
-                                process.foregroundLog(), () -> OptionalLong.of(0), files,
+                                process.foregroundLog(),
+                                () -> OptionalLong.of(0),
+                                files,
                                 directory.resolve("sort"),
                                 this::scanSavedImage,
                                 _ -> {});

@@ -2,7 +2,6 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.OptionalLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.checkpoint.CheckpointContext;
 import io.cyxcloud.backup.checkpoint.CheckpointLoop;
@@ -33,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -124,7 +124,9 @@ class StateLossIT {
                                 new CheckpointContext(
                                         config.log(),
                                         process.kafka(),
-                                        process.foregroundLog(), () -> OptionalLong.of(0), files,
+                                        process.foregroundLog(),
+                                        () -> OptionalLong.of(0),
+                                        files,
                                         sortDir,
                                         LiveRows.NONE,
                                         _ -> {}),

@@ -3,28 +3,28 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.Map;
-import java.util.function.Predicate;
+import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
-import org.junit.jupiter.api.AfterEach;
-import java.util.List;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import io.cyxcloud.testkit.cluster.TestBucketClient;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.HashMap;
-import io.cyxcloud.e2e.server.ServerCluster.Machine;
-import java.util.concurrent.Future;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /** Raises the partition count of servers with default settings, under the harness's load. */
@@ -33,7 +33,8 @@ class PartitionGrowthIT {
     private static final String VERSIONED = "versioned";
     private static final String COPYING = "rows to";
     private static final String SEALED = "last changes to";
-    private static final List<String> KEYS = IntStream.range(10, 22).mapToObj(i -> "key-" + i).toList();
+    private static final List<String> KEYS =
+            IntStream.range(10, 22).mapToObj(i -> "key-" + i).toList();
 
     @TempDir private Path directory;
     private FaultHarness harness;
@@ -57,11 +58,12 @@ class PartitionGrowthIT {
         assertThat(recovery.exitCode()).as("%s", recovery).isZero();
 
         Machine machine = startGrowth(4, COPYING);
-        harness.victim(1).crash(() -> {
-            machine.start();
-            var _ = awaitStep(4, SEALED);
-            cluster.cutPower();
-        });
+        harness.victim(1)
+                .crash(() -> {
+                    machine.start();
+                    var _ = awaitStep(4, SEALED);
+                    cluster.cutPower();
+                });
         check(4);
         checkReplay();
         purge();
@@ -113,7 +115,10 @@ class PartitionGrowthIT {
         try (TestBucketClient s3 = client(VERSIONED)) {
             s3.createBucket();
             s3.client()
-                    .putBucketVersioning(b -> b.bucket(VERSIONED).versioningConfiguration(c -> c.status(BucketVersioningStatus.ENABLED)))
+                    .putBucketVersioning(b ->
+                            b.bucket(VERSIONED)
+                                    .versioningConfiguration(
+                                            c -> c.status(BucketVersioningStatus.ENABLED)))
                     .join();
             KEYS.forEach(key -> oldVersions.put(key, s3.put(key, oldContent(key)).versionId()));
             run("bucket", "snapshot", "create", VERSIONED, "before");
@@ -134,7 +139,9 @@ class PartitionGrowthIT {
     private Machine startGrowth(int count, String step) {
         try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
             TestServer server = cluster.anyServer();
-            Future<?> command = executor.submit(() -> server.output("topics", "grow", String.valueOf(count), "--yes"));
+            Future<?> command =
+                    executor.submit(
+                            () -> server.output("topics", "grow", String.valueOf(count), "--yes"));
             try {
                 return awaitStep(count, step);
             } finally {
@@ -145,11 +152,18 @@ class PartitionGrowthIT {
 
     /** A slow test may return after later steps, which only moves its fault. */
     private Machine awaitStep(int count, String step) {
-        Predicate<String> reached = Pattern.compile("%1$d partitions: %2$s|All %1$d partitions".formatted(count, step)).asPredicate();
+        Predicate<String> reached =
+                Pattern.compile("%1$d partitions: %2$s|All %1$d partitions".formatted(count, step))
+                        .asPredicate();
         return await().atMost(TestServer.WAIT_MAX)
                 .pollInterval(Duration.ofMillis(10))
                 .failFast(cluster::requireNoFailure)
-                .until(() -> cluster.machines().stream().filter(one -> reached.test(one.server().output())).findAny(), Optional::isPresent)
+                .until(
+                        () ->
+                                cluster.machines().stream()
+                                        .filter(one -> reached.test(one.server().output()))
+                                        .findAny(),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -161,7 +175,10 @@ class PartitionGrowthIT {
                 });
     }
 
-    /** Ends the load. A healthy status also rules out quarantined records and findings about the log. */
+    /**
+     * Ends the load. A healthy status also rules out quarantined records and findings about the
+     * log.
+     */
     private void check(int count) throws Exception {
         awaitCount(count);
         var _ = cluster.awaitRound(count + " partitions");
@@ -172,8 +189,14 @@ class PartitionGrowthIT {
             assertThat(s3.keys()).isEqualTo(KEYS.subList(KEYS.size() / 2, KEYS.size()));
             assertThat(snapshot.keys()).isEqualTo(KEYS);
             oldVersions.forEach((key, id) -> {
-                var version = s3.client().getObject(b -> b.bucket(VERSIONED).key(key).versionId(id), AsyncResponseTransformer.toBytes());
-                assertThat(version.join().asByteArray()).isEqualTo(snapshot.get(key)).isEqualTo(oldContent(key));
+                var version =
+                        s3.client()
+                                .getObject(
+                                        b -> b.bucket(VERSIONED).key(key).versionId(id),
+                                        AsyncResponseTransformer.toBytes());
+                assertThat(version.join().asByteArray())
+                        .isEqualTo(snapshot.get(key))
+                        .isEqualTo(oldContent(key));
             });
         }
     }

@@ -2,27 +2,27 @@ package io.cyxcloud.kafka.broker;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.stream.IntStream;
-import org.apache.kafka.image.TopicImage;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
-import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.BrokerRegistrationRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.controller.ControllerRequestContext;
+import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Amends two kinds of request before a replica's controller decides them. Thread-safe.
  *
  * <ul>
- *   <li>A new partition is placed on the voters. The replication factors of Kafka's own topics and of
- *       Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
+ *   <li>A new partition is placed on the voters. The replication factors of Kafka's own topics and
+ *       of Kafka Streams are fixed at startup, and cannot follow a cluster that grows or shrinks.
  *   <li>A broker that returns with its directory keeps its right to lead. It starts only after it
  *       has compared its files with the other replicas and fetched what it had lost. Kafka would
  *       rely on a marker of a clean stop, which proves nothing about a disk, and otherwise wait for
@@ -92,7 +92,9 @@ final class ControllerPolicy implements InvocationHandler {
     private static Method methodFor(Class<?> request) {
         List<Method> methods =
                 Stream.of(Controller.class.getMethods())
-                        .filter(method -> Stream.of(method.getGenericParameterTypes()).anyMatch(type -> isOrHolds(type, request)))
+                        .filter(method ->
+                                Stream.of(method.getGenericParameterTypes())
+                                        .anyMatch(type -> isOrHolds(type, request)))
                         .toList();
         if (methods.size() != 1) {
             throw new LinkageError(

@@ -1,11 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.runtime.log.BrokerDisk;
-import io.cyxcloud.machine.log.BrokerDisks;
-import io.cyxcloud.placement.api.MetadataRoute;
-import java.util.function.Supplier;
-import io.cyxcloud.placement.client.routing.HttpRoute;
-import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.admin.quarantine.QuarantineScanner;
 import io.cyxcloud.backup.archive.ArchiveReaders;
 import io.cyxcloud.backup.archive.FileArchive;
@@ -16,10 +10,14 @@ import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.Checkpoints;
+import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.backup.purge.PurgeTask;
 import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
+import io.cyxcloud.machine.log.BrokerDisks;
+import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.server.GroupConfig;
 import io.cyxcloud.placement.server.PlacementConfig;
@@ -34,12 +32,14 @@ import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -87,7 +87,9 @@ final class PlacementRole {
                 new CheckpointContext(
                         config.log(),
                         context.kafka(),
-                        context.foregroundLog(), growth::stableSinceMs, files,
+                        context.foregroundLog(),
+                        growth::stableSinceMs,
+                        files,
                         config.machine().metadataDir().resolve("sort"),
                         service.liveRows(),
                         CheckpointMeters.written(parts.add(context.meters())));
@@ -111,8 +113,10 @@ final class PlacementRole {
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 
-    private static List<BrokerDisk> logDisks(CyxConfig config, ProcessContext context) throws InterruptedException {
-        try (var disks = new BrokerDisks(config.kafka().withBrokers(context.kafka().bootstrapServers()))) {
+    private static List<BrokerDisk> logDisks(CyxConfig config, ProcessContext context)
+            throws InterruptedException {
+        try (var disks =
+                new BrokerDisks(config.kafka().withBrokers(context.kafka().bootstrapServers()))) {
             return disks.read();
         }
     }
@@ -166,8 +170,15 @@ final class PlacementRole {
                     parts.add(ClusterFiles.open(config, context, context.metadata(config)));
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
-            Supplier<MetadataRoute> routes = () -> new HttpRoute(List.of(endpoint), placementConfig.tls());
-            GrowthLoop growth = parts.add(new GrowthLoop(context, routes, () -> logDisks(config, context), service::isLeader));
+            Supplier<MetadataRoute> routes =
+                    () -> new HttpRoute(List.of(endpoint), placementConfig.tls());
+            GrowthLoop growth =
+                    parts.add(
+                            new GrowthLoop(
+                                    context,
+                                    routes,
+                                    () -> logDisks(config, context),
+                                    service::isLeader));
             if (config.log().checkpoints()) {
                 startCheckpoints(name, config, context, service, growth, files, parts);
             } else {

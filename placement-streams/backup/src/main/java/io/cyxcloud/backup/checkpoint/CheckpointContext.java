@@ -1,7 +1,5 @@
 package io.cyxcloud.backup.checkpoint;
 
-import java.util.function.Supplier;
-import java.util.OptionalLong;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -11,7 +9,9 @@ import io.cyxcloud.runtime.config.LogConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * What the checkpoint leader works with. It owns none of it.

@@ -1,9 +1,9 @@
 package io.cyxcloud.backup.checkpoint;
 
-import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveWriter;
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.StepManifest;
@@ -215,7 +215,8 @@ final class CheckpointCycle {
         CheckpointManifest parent = newest().orElse(null);
         Map<TopicPartition, StoreImage> base = bases.find(parent);
         steps.open();
-        Cuts cuts = topics.offsets().betweenBarriers(() -> Cuts.take(context.kafka(), admin, topics));
+        Cuts cuts =
+                topics.offsets().betweenBarriers(() -> Cuts.take(context.kafka(), admin, topics));
 
         progress.enter(CheckpointStage.CLAIM);
         StepManifest step = steps.write();

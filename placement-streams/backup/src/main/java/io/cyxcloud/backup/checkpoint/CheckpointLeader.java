@@ -1,13 +1,12 @@
 package io.cyxcloud.backup.checkpoint;
 
-import io.cyxcloud.events.topic.Topics;
-import java.util.OptionalLong;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -17,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -216,7 +216,8 @@ public final class CheckpointLeader implements AutoCloseable {
     }
 
     private boolean hasGrown() {
-        return context.log().partitionCount(Topics.OBJECT_COMMANDS) > topics.of(Topics.OBJECT_COMMANDS).size();
+        return context.log().partitionCount(Topics.OBJECT_COMMANDS)
+                > topics.of(Topics.OBJECT_COMMANDS).size();
     }
 
     private void publish(String newActivity) throws InterruptedException {

@@ -43,16 +43,16 @@ public final class FoldCommits {
 
     /** Like {@link #awaitEvents(KafkaAccess, AggregateKind)}, with an open client. */
     public static void awaitEvents(Admin admin, AggregateKind kind) throws InterruptedException {
-            CausalEndOffsets offsets = new CausalEndOffsets(admin);
-            Map<TopicPartition, Long> ends =
-                    offsets.endOffsets(
-                            partitions(admin, kind.inputs().getFirst()),
-                            IsolationLevel.READ_UNCOMMITTED);
-            if (!awaitOffsets(admin, ends, TIMEOUT)) {
-                throw new OperatorException(
-                        "metadata has not committed its latest events; run 'cyxcloud status', and try again");
-            }
-            var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
+        CausalEndOffsets offsets = new CausalEndOffsets(admin);
+        Map<TopicPartition, Long> ends =
+                offsets.endOffsets(
+                        partitions(admin, kind.inputs().getFirst()),
+                        IsolationLevel.READ_UNCOMMITTED);
+        if (!awaitOffsets(admin, ends, TIMEOUT)) {
+            throw new OperatorException(
+                    "metadata has not committed its latest events; run 'cyxcloud status', and try again");
+        }
+        var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.cyxcloud.backup.format;
 
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.backup.format.core.ExportOrder;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;

@@ -1,21 +1,21 @@
 package io.cyxcloud.backup.growth;
 
-import io.cyxcloud.runtime.log.AdminFutures;
-import java.util.HashMap;
-import io.cyxcloud.placement.server.PlacementService;
+import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.repair.RepairService;
+import io.cyxcloud.repair.streams.RepairTopology;
+import io.cyxcloud.runtime.log.AdminFutures;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.cyxcloud.placement.integrity.DerivedTopics;
 import org.apache.kafka.clients.admin.Admin;
-import io.cyxcloud.repair.streams.RepairTopology;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
-import io.cyxcloud.events.topic.Topic;
+import org.apache.kafka.clients.admin.TopicDescription;
 
 /** The topics and changelogs that gain partitions. Blocking. */
 public final class GrowingTopics {
@@ -42,7 +42,9 @@ public final class GrowingTopics {
         for (AggregateKind kind : List.of(AggregateKind.OBJECTS, AggregateKind.CHUNKS)) {
             names.add(DerivedTopics.changelog(PlacementService.applicationId(), kind.store()));
         }
-        names.add(DerivedTopics.changelog(RepairService.applicationId(), RepairTopology.REPAIR_STORE));
+        names.add(
+                DerivedTopics.changelog(
+                        RepairService.applicationId(), RepairTopology.REPAIR_STORE));
         names.retainAll(AdminFutures.get(admin.listTopics().names()));
         return AdminFutures.get(admin.describeTopics(names).allTopicNames()).values().stream()
                 .filter(topic -> topic.partitions().size() != count)

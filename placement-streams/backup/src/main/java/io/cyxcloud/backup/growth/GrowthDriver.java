@@ -1,42 +1,42 @@
 package io.cyxcloud.backup.growth;
 
-import io.cyxcloud.events.object.GrowthStep;
-import io.cyxcloud.events.topic.RecordKeys;
-import io.cyxcloud.events.value.CommandId;
-import java.util.function.Supplier;
-import io.cyxcloud.placement.api.query.ChildRows;
-import java.util.concurrent.CompletableFuture;
-import io.cyxcloud.events.topic.Topics;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import org.slf4j.Logger;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
-import java.util.List;
-import io.cyxcloud.placement.api.CommandLog;
-import java.util.UUID;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.value.Bytes;
-import java.util.stream.IntStream;
-import org.slf4j.LoggerFactory;
-import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-import io.cyxcloud.placement.api.row.LayoutRow;
-import org.jspecify.annotations.Nullable;
-import java.util.Arrays;
-import io.cyxcloud.placement.api.row.GrowthPhase;
-import java.util.Comparator;
-import io.cyxcloud.runtime.error.OperatorException;
-import java.time.Duration;
 import io.cyxcloud.backup.growth.core.GrowthPlan.Action;
 import io.cyxcloud.backup.growth.core.GrowthPlan.Advance;
 import io.cyxcloud.backup.growth.core.GrowthPlan.Copy;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.GrowthStep;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdoptRows;
 import io.cyxcloud.events.object.ObjectCommand.AdvanceGrowth;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.query.ChildRows;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.MovingRowsResponse;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.runtime.error.OperatorException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Carries out a {@link GrowthPlan}. It may stop anywhere, and several may run at once, because a
@@ -97,7 +97,8 @@ final class GrowthDriver {
         if (plan.isBroken()) {
             // One reading may span the steps of another driver.
             if (isUnchanged) {
-                String finding = "steps of a growth of the partition count are missing, so the log must be restored from its backup";
+                String finding =
+                        "steps of a growth of the partition count are missing, so the log must be restored from its backup";
                 cluster.reportLoss(generation, finding);
                 throw new OperatorException(finding);
             }
@@ -121,7 +122,9 @@ final class GrowthDriver {
         return true;
     }
 
-    /** Reads are linearizable, so this also waits until the partitions have applied the last step. */
+    /**
+     * Reads are linearizable, so this also waits until the partitions have applied the last step.
+     */
     private GrowthPlan read() {
         Deadline deadline = Deadline.in(TIMEOUT);
         LayoutRow first = layout(0, deadline);
@@ -156,7 +159,8 @@ final class GrowthDriver {
                 plan.layouts().size(),
                 switch (action) {
                     case Advance advance -> advance.step() + " " + advance.partitions();
-                    case Copy copy -> (copy.isSealed() ? "last changes to " : "rows to ") + copy.children();
+                    case Copy copy ->
+                            (copy.isSealed() ? "last changes to " : "rows to ") + copy.children();
                 });
     }
 
@@ -173,14 +177,23 @@ final class GrowthDriver {
         List<Supplier<MovingRowsResponse>> calls = new ArrayList<>();
         copy.children().stream()
                 .collect(Collectors.groupingBy(child -> child % plan.count()))
-                .forEach((parent, children) -> calls.add(() -> copyPages(parent, children, plan, deadline)));
+                .forEach((parent, children) ->
+                        calls.add(() -> copyPages(parent, children, plan, deadline)));
         List<MovingRowsResponse> lastPages = queries.inParallel(calls, deadline);
         isCaughtUp = lastPages.stream().allMatch(MovingRowsResponse::isLast);
         if (isCaughtUp && copy.isSealed()) {
             requireSameGeneration(); // Otherwise the children may have rows of two histories.
             List<CompletableFuture<?>> appends = new ArrayList<>();
             for (MovingRowsResponse page : lastPages) {
-                var end = new AdoptRows(newId(), plan.layouts().size(), generation, page.upTo(), page.upTo(), List.of(), page.layout().offsetBase());
+                var end =
+                        new AdoptRows(
+                                newId(),
+                                plan.layouts().size(),
+                                generation,
+                                page.upTo(),
+                                page.upTo(),
+                                List.of(),
+                                page.layout().offsetBase());
                 page.children().stream()
                         .filter(child -> copy.children().contains(child.partition()))
                         .forEach(child -> appends.add(append(child.partition(), end)));
@@ -190,7 +203,8 @@ final class GrowthDriver {
     }
 
     /** Continues where the slowest child stands, and returns the last page that it has copied. */
-    private MovingRowsResponse copyPages(int parent, List<Integer> children, GrowthPlan plan, Deadline deadline) {
+    private MovingRowsResponse copyPages(
+            int parent, List<Integer> children, GrowthPlan plan, Deadline deadline) {
         Bytes after =
                 children.stream()
                         .map(child -> plan.layouts().get(child).cursor())
@@ -198,10 +212,20 @@ final class GrowthDriver {
                         .orElseThrow();
         List<CompletableFuture<?>> appends = new ArrayList<>();
         for (int count = 1; ; count++) {
-            MovingRowsResponse page = queries.query(new FindMovingRows(parent, after), MovingRowsResponse.class, deadline);
+            MovingRowsResponse page =
+                    queries.query(
+                            new FindMovingRows(parent, after), MovingRowsResponse.class, deadline);
             for (ChildRows child : page.children()) {
                 if (children.contains(child.partition())) {
-                    var rows = new AdoptRows(newId(), plan.layouts().size(), generation, after, page.upTo(), child.rows(), 0);
+                    var rows =
+                            new AdoptRows(
+                                    newId(),
+                                    plan.layouts().size(),
+                                    generation,
+                                    after,
+                                    page.upTo(),
+                                    child.rows(),
+                                    0);
                     appends.add(append(child.partition(), rows));
                 }
             }

@@ -1,20 +1,19 @@
 package io.cyxcloud.backup.growth;
 
-import io.cyxcloud.runtime.log.BrokerDisk;
-import java.util.List;
-import io.cyxcloud.placement.api.MetadataRoute;
-import java.util.function.Supplier;
-import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.thread.BackgroundThread;
-import org.slf4j.Logger;
-import java.util.function.BooleanSupplier;
-import io.cyxcloud.runtime.config.CyxConfig;
-import org.slf4j.LoggerFactory;
-import java.util.OptionalLong;
-import java.time.Duration;
 import io.cyxcloud.backup.checkpoint.Activity;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.thread.BackgroundThread;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.MetadataRoute;
+import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.log.BrokerDisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * While this instance leads, spreads the objects over all partitions that the brokers have. It has
@@ -44,7 +43,11 @@ public final class GrowthLoop implements AutoCloseable {
     private volatile Stable stable;
 
     /** Starts the thread. A cluster that has never grown opens no route and no other client. */
-    public GrowthLoop(ProcessContext process, Supplier<MetadataRoute> routes, LogDisks disks, BooleanSupplier isLeader) {
+    public GrowthLoop(
+            ProcessContext process,
+            Supplier<MetadataRoute> routes,
+            LogDisks disks,
+            BooleanSupplier isLeader) {
         this.log = process.foregroundLog();
         this.isLeader = isLeader;
         this.sessions = () -> new GrowthSession(process.kafka(), routes.get(), disks);
@@ -69,7 +72,8 @@ public final class GrowthLoop implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
-        var growing = new Activity("grow the partition count", Duration.ZERO, Duration.ZERO, BACKOFF_MAX);
+        var growing =
+                new Activity("grow the partition count", Duration.ZERO, Duration.ZERO, BACKOFF_MAX);
         do {
             if (!isLeader.getAsBoolean()) {
                 stable = initial; // A recovery may return to the middle of a growth.

@@ -1,29 +1,27 @@
 package io.cyxcloud.backup.growth;
 
-import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-import io.cyxcloud.backup.format.LogIdentity;
-import io.cyxcloud.events.topic.RecordKeys;
-import io.cyxcloud.placement.api.MetadataRoute;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.placement.runtime.AggregateKind;
-import io.cyxcloud.placement.api.query.MetadataTable;
-import io.cyxcloud.events.integrity.Alert;
-import io.cyxcloud.placement.api.CommandLog;
-import java.util.List;
-import java.util.Map;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
-import io.cyxcloud.runtime.config.CyxConfig;
-import io.cyxcloud.runtime.context.CloseableStack;
-import org.apache.kafka.clients.admin.Admin;
-import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.runtime.error.OperatorException;
-import java.time.Duration;
+import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.client.routing.Deadline;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.runtime.context.CloseableStack;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerDisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 
 /** The clients of one {@link GrowthDriver}. Blocking and not thread-safe. */
 final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
@@ -43,7 +41,7 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
 
     /** Takes ownership of the route. */
     GrowthSession(KafkaAccess kafka, MetadataRoute route, GrowthLoop.LogDisks disks) {
-this.disks = disks;
+        this.disks = disks;
         try {
             queries = parts.add(new RetryingQueryClient(route));
             log = parts.add(new EventLog(kafka, CLIENT_ID, EventLog.Limits.LOW_LATENCY));
@@ -59,7 +57,8 @@ this.disks = disks;
         List<String> unequal = GrowingTopics.unequalTo(admin, count);
         if (!unequal.isEmpty()) {
             throw new OperatorException(
-                    "%s do not have %d partitions; run 'cyxcloud topics grow' again".formatted(unequal, count));
+                    "%s do not have %d partitions; run 'cyxcloud topics grow' again"
+                            .formatted(unequal, count));
         }
         return new GrowthDriver(queries, CommandLog.of(log), this, count);
     }
@@ -77,7 +76,11 @@ this.disks = disks;
     @Override
     public void awaitChunkPartitions(int count) {
         for (int p = 0; p < count; p++) {
-            var _ = queries.query(new FindAlerts(MetadataTable.CHUNKS, p), AlertsResponse.class, deadline());
+            var _ =
+                    queries.query(
+                            new FindAlerts(MetadataTable.CHUNKS, p),
+                            AlertsResponse.class,
+                            deadline());
         }
     }
 
@@ -101,7 +104,13 @@ this.disks = disks;
     @Override
     public void reportLoss(long generation, String finding) {
         var event = new LogDiverged(generation, finding, System.currentTimeMillis());
-        var _ = deadline().await(log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("diverged"), event));
+        var _ =
+                deadline()
+                        .await(
+                                log.append(
+                                        Topics.LOG_INTEGRITY,
+                                        RecordKeys.ofText("diverged"),
+                                        event));
     }
 
     @Override

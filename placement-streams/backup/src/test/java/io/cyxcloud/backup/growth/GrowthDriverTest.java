@@ -3,47 +3,47 @@ package io.cyxcloud.backup.growth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.cyxcloud.events.object.ObjectAttributes;
-import java.util.concurrent.CompletableFuture;
-import io.cyxcloud.events.object.GrowthStep;
-import org.junit.jupiter.api.Test;
-import io.cyxcloud.events.value.VersionId;
-import java.util.UUID;
-import io.cyxcloud.events.object.ObjectVersion;
-import io.cyxcloud.placement.api.CommandLog;
-import java.util.HashMap;
-import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.placement.api.row.GrowthPhase;
-import java.util.List;
-import java.util.Set;
-import io.cyxcloud.events.object.ObjectIdentity;
-import io.cyxcloud.events.object.ObjectContent;
-import io.cyxcloud.events.object.WriteCondition;
-import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.testkit.metadata.InMemoryPlacement;
-import io.cyxcloud.placement.client.routing.RetryingQueryClient;
-import java.util.concurrent.ConcurrentHashMap;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.placement.api.row.LayoutRow;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
-import java.util.stream.IntStream;
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.cyxcloud.events.value.CommandId;
-import org.junit.jupiter.api.function.Executable;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.object.GrowthStep;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdoptRows;
 import io.cyxcloud.events.object.ObjectCommand.AdvanceGrowth;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectContent;
+import io.cyxcloud.events.object.ObjectIdentity;
+import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.VersionId;
+import io.cyxcloud.events.value.WrappedKey;
+import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class GrowthDriverTest {
     private static final BucketId BUCKET = new BucketId(new UUID(1, 2));
@@ -70,9 +70,11 @@ class GrowthDriverTest {
     void anotherDriverContinuesAfterAnyAppend() throws Exception {
         for (int at = appendCount(); at > 0; at--) {
             var cluster = new Cluster(16);
-            cluster.beforeAppend(at, () -> {
-                throw new MetadataUnavailableException("killed");
-            });
+            cluster.beforeAppend(
+                    at,
+                    () -> {
+                        throw new MetadataUnavailableException("killed");
+                    });
             assertThatThrownBy(cluster::finish).hasMessage("killed");
             cluster.generation += at % 2;
             cluster.finish();
@@ -104,14 +106,16 @@ class GrowthDriverTest {
     void reportsAChildWhoseParentHasLostItsSeal() throws Exception {
         var cluster = new Cluster(1);
         cluster.send(2, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.CLEAR));
-        cluster.send(2, new AdoptRows(newId(), TARGET, 0, Bytes.EMPTY, Bytes.ofHex("7a"), List.of(), 1));
+        cluster.send(
+                2, new AdoptRows(newId(), TARGET, 0, Bytes.EMPTY, Bytes.ofHex("7a"), List.of(), 1));
         assertThatThrownBy(cluster::finish).hasMessageContaining("backup");
         assertThat(cluster.trace).containsExactly("loss");
     }
 
     @Test
     void refusesACountThatIsNoDoubling() throws Exception {
-        assertThatThrownBy(new Cluster(1).driver(6)::step).hasMessageContaining("[4, 8, 16, 32, 64]");
+        assertThatThrownBy(new Cluster(1).driver(6)::step)
+                .hasMessageContaining("[4, 8, 16, 32, 64]");
     }
 
     private static int appendCount() throws InterruptedException {
@@ -170,14 +174,17 @@ class GrowthDriverTest {
 
         private void put() {
             String key = "key-" + keys.size();
-            var dataKey = new WrappedKey("k", Bytes.EMPTY, Bytes.ofHex("%016x".formatted(keys.size())));
+            var dataKey =
+                    new WrappedKey("k", Bytes.EMPTY, Bytes.ofHex("%016x".formatted(keys.size())));
             var body = new ObjectBody.Inline(dataKey, Bytes.copyOf(new byte[16_000]), 16_000);
             var version =
                     new ObjectVersion(
                             new ObjectIdentity(new VersionId(UUID.randomUUID()), 1),
                             ObjectContent.withoutParts("e", Map.of(), body),
                             ObjectAttributes.DEFAULT);
-            client.execute(CommitObject.withoutAnnotations(newId(), BUCKET, key, version, new WriteCondition.Always()));
+            client.execute(
+                    CommitObject.withoutAnnotations(
+                            newId(), BUCKET, key, version, new WriteCondition.Always()));
             keys.add(key);
         }
 
@@ -192,7 +199,8 @@ class GrowthDriverTest {
         }
 
         @Override
-        public <T> CompletableFuture<LogPosition> append(Topic<T> topic, int partition, byte[] key, T value) {
+        public <T> CompletableFuture<LogPosition> append(
+                Topic<T> topic, int partition, byte[] key, T value) {
             try {
                 faults.getOrDefault(appendCount.incrementAndGet(), () -> {}).execute();
             } catch (Throwable e) {

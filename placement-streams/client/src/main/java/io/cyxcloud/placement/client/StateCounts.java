@@ -1,8 +1,5 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.placement.api.row.LayoutRow;
-import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
@@ -17,6 +14,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse;
@@ -24,10 +22,12 @@ import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.UnreplicatedResponse;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
@@ -128,7 +128,8 @@ public final class StateCounts implements AutoCloseable {
 
     /** Returns the first object partition's layout, which has the cluster's partition count. */
     public LayoutRow layout() {
-        return client.query(new FindLayout(0), LayoutResponse.class, Deadline.in(deadline)).layout();
+        return client.query(new FindLayout(0), LayoutResponse.class, Deadline.in(deadline))
+                .layout();
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.cyxcloud.backup.growth.core;
 
 import io.cyxcloud.events.object.GrowthStep;
-import io.cyxcloud.placement.api.row.LayoutRow;
-import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.function.Predicate;
 import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Derives the next step of a growth from the object partitions alone, so any leader can continue.
@@ -48,8 +48,11 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
             LayoutRow one = layouts.get(p);
             boolean isWritable = one.phase().isWritable();
             boolean lacksPeer =
-                    layouts.stream().limit(one.count()).anyMatch(peer -> !peer.phase().isReadable());
-            if ((isWritable && one.count() < highest) || (lacksPeer && (isWritable || p < count()))) {
+                    layouts.stream()
+                            .limit(one.count())
+                            .anyMatch(peer -> !peer.phase().isReadable());
+            if ((isWritable && one.count() < highest)
+                    || (lacksPeer && (isWritable || p < count()))) {
                 return true;
             }
         }
@@ -82,15 +85,19 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
     private Optional<Action> grow(boolean isCaughtUp) {
         int target = layouts.size();
         Predicate<LayoutRow> stale =
-                in(GrowthPhase.ADOPTING).and(one -> one.generation() != generation).or(in(GrowthPhase.CLEARING));
+                in(GrowthPhase.ADOPTING)
+                        .and(one -> one.generation() != generation)
+                        .or(in(GrowthPhase.CLEARING));
         List<Integer> adopting = find(count(), target, in(GrowthPhase.ADOPTING));
         boolean isCopying = layouts.getFirst().phase() == GrowthPhase.COPYING;
         return advance(GrowthStep.BEGIN, target, find(0, 1, in(GrowthPhase.STABLE)))
-                .or(() -> advance(GrowthStep.BEGIN, target, find(1, count(), in(GrowthPhase.STABLE))))
+                .or(() ->
+                        advance(GrowthStep.BEGIN, target, find(1, count(), in(GrowthPhase.STABLE))))
                 .or(() -> advance(GrowthStep.CLEAR, target, find(count(), target, stale)))
                 .or(() -> copy(isCopying && !isCaughtUp ? adopting : List.of(), false))
                 .or(() -> advance(GrowthStep.SEAL, target, find(0, 1, in(GrowthPhase.COPYING))))
-                .or(() -> advance(GrowthStep.SEAL, target, find(1, count(), in(GrowthPhase.COPYING))))
+                .or(() ->
+                        advance(GrowthStep.SEAL, target, find(1, count(), in(GrowthPhase.COPYING))))
                 .or(() -> copy(adopting, true))
                 .or(() -> advance(GrowthStep.SWITCH, target, List.of(0)));
     }
@@ -104,7 +111,9 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
     }
 
     private static Optional<Action> advance(GrowthStep step, int target, List<Integer> partitions) {
-        return partitions.isEmpty() ? Optional.empty() : Optional.of(new Advance(step, target, partitions));
+        return partitions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Advance(step, target, partitions));
     }
 
     private static Optional<Action> copy(List<Integer> children, boolean isSealed) {
