@@ -94,6 +94,7 @@ class PartitionGrowthIT {
         start("1x4");
         run("log", "checkpoint", "--truncate");
         run("log", "export", "--to", "export");
+        run("log", "checkpoint"); // The next export extends it to the new partitions.
         grow(2);
         run("log", "export", "--to", "export");
         run("recover", "--from", "export", "--dry-run");
