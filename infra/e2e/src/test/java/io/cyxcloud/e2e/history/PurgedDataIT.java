@@ -139,6 +139,9 @@ class PurgedDataIT {
         await().until(() -> System.currentTimeMillis() > beforeDeleteMs);
         objects.delete("deleted");
         assertTheSearchFindsEveryCopy();
+        // Rows that move leave copies in both partitions' logs, stores and images.
+        int partitionCount = 2 * context.metadata(config).objectPartitions();
+        cyxcloud("topics", "grow", String.valueOf(partitionCount), "--yes");
 
         cyxcloud("object", "purge", BUCKET, "inline", "--yes");
         cyxcloud("object", "purge", BUCKET, "packed", "--yes");

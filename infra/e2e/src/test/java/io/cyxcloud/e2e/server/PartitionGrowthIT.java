@@ -66,7 +66,6 @@ class PartitionGrowthIT {
                 });
         check(4);
         checkReplay();
-        purge();
         harness.audit();
     }
 
@@ -206,11 +205,6 @@ class PartitionGrowthIT {
         Path digests = directory.resolve("digests.json");
         Files.writeString(digests, cluster.anyServer().output("log", "digest", "--json"));
         run("log", "replay", "--into", "replayed", "--to", digests.toString());
-    }
-
-    private void purge() throws Exception {
-        run("bucket", "snapshot", "delete", VERSIONED, "before", "--yes");
-        run("object", "purge", VERSIONED, KEYS.getLast(), "--yes", "--now", "--wait");
     }
 
     private void run(String... command) throws IOException, InterruptedException {
