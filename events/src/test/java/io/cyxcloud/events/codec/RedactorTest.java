@@ -21,6 +21,8 @@ class RedactorTest {
     /** The fields that the archive must not have, listed independently of the annotations. */
     private static final Set<String> REMOVED =
             Set.of(
+                    "AdoptRows.after",
+                    "AdoptRows.upTo",
                     "Annotation.checksums",
                     "Annotation.etag",
                     "Annotation.name",
@@ -32,6 +34,8 @@ class RedactorTest {
                     "IdentitiesRestated.events",
                     "Inline.ciphertext",
                     "KmsEncryption.context",
+                    "MovedRow.key",
+                    "MovedRow.value",
                     "NotifiedAnnotation.etag",
                     "NotifiedAnnotation.name",
                     "ObjectAttributes.headers",
@@ -130,7 +134,7 @@ class RedactorTest {
 
     private static void compare(String field, @Nullable Object before, @Nullable Object after)
             throws ReflectiveOperationException {
-        if (REMOVED.contains(field) && !(before instanceof List)) {
+        if (REMOVED.contains(field) && before != null && !(before instanceof List)) {
             assertThat(after).as(field).isIn(Bytes.EMPTY, Map.of(), "");
         } else if (field.equals("WrappedKey.noncePrefix")) {
             assertThat(after).isEqualTo(Bytes.copyOf(new byte[8]));
