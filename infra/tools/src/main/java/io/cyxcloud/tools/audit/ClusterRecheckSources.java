@@ -22,6 +22,9 @@ record ClusterRecheckSources(Metadata metadata, BucketStreamScanner walk, DiskSh
 
     @Override
     public Optional<ChunkLocation> chunk(ChunkId chunk) {
+        if (chunk.stream().pinnedPartition() >= metadata.chunkPartitions()) {
+            return Optional.empty(); // The log was restored from before a growth.
+        }
         return metadata.chunks(chunk.stream(), chunk.position(), 1).stream().findFirst();
     }
 
