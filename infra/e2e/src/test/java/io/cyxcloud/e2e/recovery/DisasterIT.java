@@ -32,6 +32,7 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -177,7 +178,12 @@ class DisasterIT {
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             assertThat(objects.keys()).hasSize(OBJECTS);
             objects.put("new", 2 << 20);
-            awaitOnlyUncountedShards(cluster);
+            // The export also names backup files that the later logs have deleted.
+            String ofBackup = " " + Long.toHexString(SystemBucket.STREAM_PREFIX);
+            assertThat(new VerifyRunner(cluster).differences())
+                    .filteredOn(one -> !one.contains(ofBackup))
+                    .isNotEmpty()
+                    .allMatch(one -> one.startsWith("shard-uncounted"));
         }
     }
 
