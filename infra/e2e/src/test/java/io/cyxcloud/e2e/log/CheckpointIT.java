@@ -109,6 +109,7 @@ class CheckpointIT {
                                 log,
                                 process.kafka(),
                                 process.foregroundLog(),
+                                () -> OptionalLong.of(0),
                                 files,
                                 directory.resolve("sort"),
                                 this::scanSavedImage,

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +125,7 @@ class StateLossIT {
                                         config.log(),
                                         process.kafka(),
                                         process.foregroundLog(),
+                                        () -> OptionalLong.of(0),
                                         files,
                                         sortDir,
                                         LiveRows.NONE,

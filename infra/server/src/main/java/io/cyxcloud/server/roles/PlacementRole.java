@@ -10,10 +10,14 @@ import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.Checkpoints;
+import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.backup.purge.PurgeTask;
 import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
+import io.cyxcloud.machine.log.BrokerDisks;
+import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
+import io.cyxcloud.placement.client.routing.HttpRoute;
 import io.cyxcloud.placement.membership.core.MembershipLimits;
 import io.cyxcloud.placement.server.GroupConfig;
 import io.cyxcloud.placement.server.PlacementConfig;
@@ -28,12 +32,14 @@ import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
@@ -73,6 +79,7 @@ final class PlacementRole {
             CyxConfig config,
             ProcessContext context,
             PlacementService service,
+            GrowthLoop growth,
             ClusterFiles files,
             CloseableStack parts)
             throws IOException {
@@ -81,6 +88,7 @@ final class PlacementRole {
                         config.log(),
                         context.kafka(),
                         context.foregroundLog(),
+                        growth::stableSinceMs,
                         files,
                         config.machine().metadataDir().resolve("sort"),
                         service.liveRows(),
@@ -103,6 +111,14 @@ final class PlacementRole {
         CheckpointLoop loop =
                 parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
+    }
+
+    private static List<BrokerDisk> logDisks(CyxConfig config, ProcessContext context)
+            throws InterruptedException {
+        try (var disks =
+                new BrokerDisks(config.kafka().withBrokers(context.kafka().bootstrapServers()))) {
+            return disks.read();
+        }
     }
 
     /** Starts the instance and returns once every partition has an owner. */
@@ -154,8 +170,17 @@ final class PlacementRole {
                     parts.add(ClusterFiles.open(config, context, context.metadata(config)));
             service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
+            Supplier<MetadataRoute> routes =
+                    () -> new HttpRoute(List.of(endpoint), placementConfig.tls());
+            GrowthLoop growth =
+                    parts.add(
+                            new GrowthLoop(
+                                    context,
+                                    routes,
+                                    () -> logDisks(config, context),
+                                    service::isLeader));
             if (config.log().checkpoints()) {
-                startCheckpoints(name, config, context, service, files, parts);
+                startCheckpoints(name, config, context, service, growth, files, parts);
             } else {
                 CheckpointMeters.watch(parts.add(context.meters()), Optional::empty);
                 var _ = CheckpointMeters.written(parts.add(context.meters()));
@@ -168,7 +193,7 @@ final class PlacementRole {
             parts.add(
                     new AutoTrim(
                             context.kafka(),
-                            context.commandLog(),
+                            context.metadata(config),
                             config.history().autoTrimPercent(),
                             config.history().autoTrimKeep()));
         }

@@ -9,11 +9,14 @@ import io.cyxcloud.runtime.config.LogConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * What the checkpoint leader works with. It owns none of it.
  *
+ * @param stableSinceMs a Unix time since which the partition count has not been growing, if any
  * @param tempDirectory holds sorted runs, which are unlinked as soon as they are opened, and the
  *     offsets of a baseline that is being written
  * @param liveRows read only if no checkpoint covers the beginning of a changelog
@@ -23,6 +26,7 @@ public record CheckpointContext(
         LogConfig config,
         KafkaAccess kafka,
         EventLog log,
+        Supplier<OptionalLong> stableSinceMs,
         ClusterFiles files,
         Path tempDirectory,
         LiveRows liveRows,

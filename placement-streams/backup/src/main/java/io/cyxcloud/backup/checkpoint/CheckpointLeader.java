@@ -6,6 +6,7 @@ import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -105,9 +107,12 @@ public final class CheckpointLeader implements AutoCloseable {
     /**
      * Waits up to half a second for a request, and then does the work that is due.
      *
-     * @return false if the log was replaced, which ends this term
+     * @return false if the log was replaced or has more partitions, which ends this term
      */
     public boolean poll() throws InterruptedException {
+        if (hasGrown()) {
+            return false;
+        }
         if (requests.poll()) {
             checkpointing.hurry();
         }
@@ -161,6 +166,11 @@ public final class CheckpointLeader implements AutoCloseable {
         topics.applySettings(context.schedule());
     }
 
+    /** See {@link CheckpointContext#stableSinceMs}. */
+    public OptionalLong stableSinceMs() {
+        return context.stableSinceMs().get();
+    }
+
     /** Returns the latest status. Thread-safe. */
     public CheckpointStatus status() {
         return status;
@@ -200,6 +210,14 @@ public final class CheckpointLeader implements AutoCloseable {
         if (!isLeader.getAsBoolean()) {
             throw new OperatorException("this instance no longer leads");
         }
+        if (hasGrown()) {
+            throw new OperatorException("the partition count has changed");
+        }
+    }
+
+    private boolean hasGrown() {
+        return context.log().partitionCount(Topics.OBJECT_COMMANDS)
+                > topics.of(Topics.OBJECT_COMMANDS).size();
     }
 
     private void publish(String newActivity) throws InterruptedException {

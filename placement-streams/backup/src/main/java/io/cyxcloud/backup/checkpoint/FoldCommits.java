@@ -35,19 +35,24 @@ public final class FoldCommits {
             throws InterruptedException {
         Admin admin = Admin.create(kafka.with(Map.of()));
         try {
-            CausalEndOffsets offsets = new CausalEndOffsets(admin);
-            Map<TopicPartition, Long> ends =
-                    offsets.endOffsets(
-                            partitions(admin, kind.inputs().getFirst()),
-                            IsolationLevel.READ_UNCOMMITTED);
-            if (!awaitOffsets(admin, ends, TIMEOUT)) {
-                throw new OperatorException(
-                        "metadata has not committed its latest events; run 'cyxcloud status', and try again");
-            }
-            var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
+            awaitEvents(admin, kind);
         } finally {
             admin.close(Duration.ZERO);
         }
+    }
+
+    /** Like {@link #awaitEvents(KafkaAccess, AggregateKind)}, with an open client. */
+    public static void awaitEvents(Admin admin, AggregateKind kind) throws InterruptedException {
+        CausalEndOffsets offsets = new CausalEndOffsets(admin);
+        Map<TopicPartition, Long> ends =
+                offsets.endOffsets(
+                        partitions(admin, kind.inputs().getFirst()),
+                        IsolationLevel.READ_UNCOMMITTED);
+        if (!awaitOffsets(admin, ends, TIMEOUT)) {
+            throw new OperatorException(
+                    "metadata has not committed its latest events; run 'cyxcloud status', and try again");
+        }
+        var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
     }
 
     /**

@@ -21,12 +21,12 @@ import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.DeletedBucket;
 import io.cyxcloud.placement.client.routing.CommandExecutor;
 import io.cyxcloud.placement.client.routing.Deadline;
-import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.placement.client.routing.Partitions;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.IntPredicate;
 
 /**
  * Deletes a bucket by fencing it in every partition, provided that all of them are empty (DESIGN
@@ -37,17 +37,15 @@ import java.util.function.Supplier;
  * deletion can still finish. A fence is lifted only by a command for the same deletion. That
  * command is sent only after the deletion was cancelled in the bucket's log (here), or after a
  * writer saw the fence and then found that the deletion is no longer current ({@link
- * FenceAwareWrites}). In both cases the deletion can no longer finish. Each deletion fences a
- * partition once and lifts only fences known to be in the log. A late fence can therefore replace
+ * FenceAwareWrites}). In both cases the deletion can no longer finish. A deletion lifts its fence
+ * only where all its fence commands are known to be in the log. A late fence can therefore replace
  * another deletion's fence but never remove it.
  */
 final class BucketDeletion {
-    private final RetryingQueryClient client;
     private final CommandExecutor commands;
     private final Clock clock;
 
-    BucketDeletion(RetryingQueryClient client, CommandExecutor commands, Clock clock) {
-        this.client = client;
+    BucketDeletion(CommandExecutor commands, Clock clock) {
         this.commands = commands;
         this.clock = clock;
     }
@@ -90,8 +88,11 @@ final class BucketDeletion {
             long historyFromMs,
             Deadline deadline) {
         List<FenceResult> fenceResults = fence(bucket, deletion, deadline);
-        boolean allResponded = fenceResults.stream().allMatch(FenceResult::responded);
-        boolean empty = fenceResults.stream().allMatch(FenceResult::empty);
+        boolean allResponded =
+                !fenceResults.isEmpty() && fenceResults.stream().allMatch(FenceResult::responded);
+        boolean empty =
+                fenceResults.stream().allMatch(FenceResult::empty)
+                        && fenceResults.stream().mapToLong(FenceResult::inheritedCount).sum() == 0;
         if (allResponded && empty) {
             return commands.execute(
                     new FinishBucketDeletion(
@@ -105,17 +106,7 @@ final class BucketDeletion {
         if (cancelled instanceof BucketRejected superseded) {
             return superseded; // the other deletion now owns the fences
         }
-        List<Supplier<ObjectReply>> unfences = new ArrayList<>();
-        for (FenceResult partition : fenceResults) {
-            if (partition.responded()) {
-                unfences.add(() ->
-                        commands.execute(
-                                new UnfenceBucket(newId(), bucket, deletion),
-                                partition.number(),
-                                deadline));
-            }
-        }
-        client.inParallel(unfences, deadline);
+        unfence(new UnfenceBucket(newId(), bucket, deletion), fenceResults, deadline);
         if (!allResponded) {
             throw new MetadataUnavailableException(
                     "a partition did not report whether the bucket is empty");
@@ -123,13 +114,41 @@ final class BucketDeletion {
         return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
     }
 
+    /** Returns the results by partition; none if the partition count is unknown. */
     private List<FenceResult> fence(BucketId bucket, DeletionId deletion, Deadline deadline) {
-        List<Supplier<FenceResult>> fences = new ArrayList<>();
-        for (int i = 0; i < commands.objectPartitions(); i++) {
-            int number = i;
-            fences.add(() -> fence(bucket, deletion, number, deadline));
+        Partitions partitions = commands.partitions();
+        List<FenceResult> results = new ArrayList<>();
+        try {
+            return partitions.across(
+                    () -> deadline,
+                    count -> {
+                        // The reply to a second fence would hide that the first may still arrive.
+                        if (results.stream().allMatch(FenceResult::responded)) {
+                            results.clear();
+                            results.addAll(
+                                    partitions.inEach(
+                                            count,
+                                            deadline,
+                                            p -> fence(bucket, deletion, p, deadline)));
+                        }
+                        return results;
+                    });
+        } catch (MetadataUnavailableException e) {
+            return List.of();
         }
-        return client.inParallel(fences, deadline);
+    }
+
+    /** A partition that is newer than the fences has inherited its parent's. */
+    private void unfence(UnfenceBucket command, List<FenceResult> fences, Deadline deadline) {
+        IntPredicate isFenced = p -> !fences.isEmpty() && fences.get(p % fences.size()).responded();
+        var _ =
+                commands.partitions()
+                        .inAll(
+                                deadline,
+                                p ->
+                                        isFenced.test(p)
+                                                ? commands.execute(command, p, deadline)
+                                                : new ObjectAccepted());
     }
 
     private FenceResult fence(BucketId bucket, DeletionId deletion, int number, Deadline deadline) {
@@ -137,13 +156,14 @@ final class BucketDeletion {
             ObjectReply reply =
                     commands.execute(new FenceBucket(newId(), bucket, deletion), number, deadline);
             return switch (reply) {
-                case PartitionFenced(boolean empty) -> new FenceResult(number, true, empty);
+                case PartitionFenced(boolean empty, long inheritedCount) ->
+                        new FenceResult(true, empty, inheritedCount);
                 case ObjectWritten _, ObjectAccepted _, ObjectRejected _ ->
                         throw new IllegalStateException(
                                 "unexpected reply to a fence command: " + reply);
             };
         } catch (MetadataUnavailableException e) {
-            return new FenceResult(number, false, false);
+            return new FenceResult(false, false, 0);
         }
     }
 
@@ -151,5 +171,5 @@ final class BucketDeletion {
         return new CommandId(UUID.randomUUID());
     }
 
-    private record FenceResult(int number, boolean responded, boolean empty) {}
+    private record FenceResult(boolean responded, boolean empty, long inheritedCount) {}
 }
