@@ -1,5 +1,8 @@
 package io.cyxcloud.admin.snapshot;
 
+import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.client.QuotaDocument;
+import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.bucket.BucketRoutes;
@@ -114,15 +117,10 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
                         false,
                         limit,
                         settings);
-        var quotas = new QuotaEnforcer(metadata, users);
-        BucketReply reply =
-                quotas.inTurn(
-                        source,
-                        () -> {
-                            // The fork gets the source's quota, which an old snapshot may exceed.
-                            quotas.reserveForFork(source, name, metadata.size(List.of(id)));
-                            return metadata.execute(create);
-                        });
+        // The fork gets the source's quota, which an old snapshot may exceed.
+        Quota quota = settings.stream().filter(one -> one.setting() == BucketSetting.QUOTA).map(one -> QuotaDocument.parse(one.document())).findAny().orElse(Quota.NONE);
+        StoredSize size = metadata.size(List.of(id));
+        BucketReply reply = new QuotaEnforcer(metadata, users).fork(source, name, quota, size, () -> metadata.execute(create));
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw AdminException.conflict(
                     "cannot create the bucket: " + rejected.reason() + ": " + rejected.detail());

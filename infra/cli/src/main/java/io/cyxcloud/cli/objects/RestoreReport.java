@@ -80,8 +80,8 @@ final class RestoreReport {
 
     /** The job counts a page after it has printed it, so its count can be behind the lines. */
     void keysScanned(long doneCount) {
-        long changeCount = counts.values().stream().mapToLong(Long::longValue).sum();
-        long keyCount = Math.max(doneCount, changeCount);
+        long changeCount = count(Outcome.MADE) + count(Outcome.PLANNED);
+        long keyCount = Math.max(doneCount, stepCount());
         if (keyCount > 0 && nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
             err.printf(Locale.ROOT, "%,d keys scanned, %,d changes%n", keyCount, changeCount);
@@ -93,7 +93,7 @@ final class RestoreReport {
         long unlisted =
                 result.changed()
                         + result.skipped()
-                        - counts.values().stream().mapToLong(Long::longValue).sum();
+                        - stepCount();
         if (unlisted > 0) {
             err.printf(
                     Locale.ROOT,
@@ -125,6 +125,10 @@ final class RestoreReport {
                     count(Outcome.IMPOSSIBLE));
         }
         out.flush();
+    }
+
+    private long stepCount() {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private long count(Outcome outcome) {

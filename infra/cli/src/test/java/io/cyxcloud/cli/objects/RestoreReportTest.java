@@ -53,6 +53,7 @@ class RestoreReportTest {
         report.keysScanned(0);
         report.step(new RestoreStep("k", "delete", Outcome.PLANNED, ""));
         report.keysScanned(0);
+        report.step(new RestoreStep("l", "delete", Outcome.IMPOSSIBLE, ""));
         report.keysScanned(5);
         assertThat(progress.toString().lines())
                 .containsExactly("1 keys scanned, 1 changes", "5 keys scanned, 1 changes");

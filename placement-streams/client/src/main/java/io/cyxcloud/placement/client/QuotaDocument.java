@@ -16,10 +16,14 @@ public final class QuotaDocument {
         return Bytes.copyOf(CODEC.encode(quota));
     }
 
+    public static Quota parse(Bytes document) {
+        return CODEC.decode(document.toArray());
+    }
+
     /** Returns the bucket's quota, or {@link Quota#NONE} if it has none. */
     public static Quota read(Metadata metadata, String bucket) {
         return metadata.setting(bucket, BucketSetting.QUOTA)
-                .map(row -> CODEC.decode(row.document().toArray()))
+                .map(row -> parse(row.document()))
                 .orElse(Quota.NONE);
     }
 }

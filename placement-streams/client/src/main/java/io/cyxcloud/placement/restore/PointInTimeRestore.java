@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.restore;
 
+import java.util.stream.Stream;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.AttributePath;
@@ -84,6 +85,11 @@ public final class PointInTimeRestore implements Restore {
         Optional<String> reserve(StoredSize additional);
     }
 
+    /** Runs each batch of changes under the quotas. */
+    public interface Batches {
+        List<RestoreStep> run(boolean dryRun, Function<Quotas, List<RestoreStep>> batch);
+    }
+
     private final Metadata metadata;
     private final BucketId bucket;
     private final String bucketName;
@@ -92,7 +98,7 @@ public final class PointInTimeRestore implements Restore {
     private final long leaseEndMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final BatchQuotas batchQuotas;
+    private final Batches batches;
 
     /**
      * Prepares a restore.
@@ -100,7 +106,6 @@ public final class PointInTimeRestore implements Restore {
      * @param point a time or a snapshot
      * @param startMs the {@link RetainedHistory#endsMs} when the restore was requested
      * @param ids supplies new random ids
-     * @param batchQuotas called before each batch of changes is undone, but only once in a dry run
      * @throws OutOfHistoryException if the point is a time before the history window
      * @throws IllegalArgumentException if the bucket did not exist at that time
      */
@@ -111,7 +116,7 @@ public final class PointInTimeRestore implements Restore {
             List<Long> startMs,
             RequestOrigin origin,
             Supplier<UUID> ids,
-            Supplier<Quotas> batchQuotas) {
+            Batches batches) {
         this(
                 metadata.pinnedTo(bucket),
                 bucket,
@@ -120,7 +125,7 @@ public final class PointInTimeRestore implements Restore {
                 startMs,
                 origin,
                 ids,
-                new BatchQuotas(batchQuotas));
+                batches);
     }
 
     /** Takes metadata that is pinned to the bucket, and does not check the point. */
@@ -132,7 +137,7 @@ public final class PointInTimeRestore implements Restore {
             List<Long> startMs,
             RequestOrigin origin,
             Supplier<UUID> ids,
-            BatchQuotas batchQuotas) {
+            Batches batches) {
         this.metadata = metadata;
         this.bucket = bucket.bucket();
         this.bucketName = bucket.name();
@@ -141,7 +146,7 @@ public final class PointInTimeRestore implements Restore {
         this.leaseEndMs = leaseEndMs;
         this.origin = origin;
         this.ids = ids;
-        this.batchQuotas = batchQuotas;
+        this.batches = batches;
     }
 
     private static long leaseEndMs(Metadata metadata, BucketRow bucket, long timeMs) {
@@ -179,13 +184,11 @@ public final class PointInTimeRestore implements Restore {
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
-        Quotas quotas = batchQuotas.next(dryRun);
-        Function<KeyChange, Optional<RestoreStep>> undo =
-                change -> Optional.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun));
-        return changes.stream()
-                .gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo))
-                .flatMap(Optional::stream)
-                .toList();
+        return batches.run(dryRun, quotas -> undoAll(changes, change -> Stream.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun))));
+    }
+
+    static List<RestoreStep> undoAll(List<KeyChange> changes, Function<KeyChange, Stream<RestoreStep>> undo) {
+        return changes.stream().gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo)).flatMap(steps -> steps).toList();
     }
 
     @Nullable RestoreStep undoKey(
@@ -224,7 +227,7 @@ public final class PointInTimeRestore implements Restore {
         if (replacesOlderVersion(key, current)) {
             return impossible(
                     change,
-                    "it would replace an older null version; enable versioning, then repeat this");
+                    RestoreStep.REPLACES_NULL_VERSION);
         }
         if (past != null) {
             boolean keepsCurrent = hasSnapshots || (now != null && now.versioned());
@@ -352,7 +355,7 @@ public final class PointInTimeRestore implements Restore {
             case NO_SUCH_BUCKET -> throw new NoSuchBucketException(rejected.detail());
             case PRECONDITION_FAILED, NO_SUCH_KEY -> overtaken(change);
             case LEASE_EXPIRED -> impossible(change, "its data has left the history window");
-            default -> impossible(change, rejected.reason() + ": " + rejected.detail());
+            default -> impossible(change, rejected.detail().isEmpty() ? rejected.reason().name() : rejected.detail());
         };
     }
 

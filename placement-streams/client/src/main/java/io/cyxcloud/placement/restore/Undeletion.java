@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.restore;
 
+import io.cyxcloud.placement.restore.PointInTimeRestore.Batches;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -72,15 +73,14 @@ public final class Undeletion implements Restore {
             "another version has its id; read the key as of a time when this one was current";
 
     private final Metadata metadata;
-    private final BucketId bucket;
-    private final BucketRow bucketRow;
+    private final BucketRow bucket;
     private final boolean isBucketDeleted;
     private final Scope scope;
     private final List<Long> startMs;
     private final long horizonMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
-    private final BatchQuotas batchQuotas;
+    private final Batches batches;
 
     /** Takes the arguments of a {@link PointInTimeRestore}, with a scope instead of a point. */
     public Undeletion(
@@ -90,10 +90,9 @@ public final class Undeletion implements Restore {
             List<Long> startMs,
             RequestOrigin origin,
             Supplier<UUID> ids,
-            Supplier<Quotas> batchQuotas) {
+            Batches batches) {
         this.metadata = metadata.pinnedTo(bucket);
-        this.bucket = bucket.bucket();
-        this.bucketRow = bucket;
+        this.bucket = bucket;
         this.isBucketDeleted =
                 metadata.bucket(bucket.name())
                         .filter(row -> row.bucket().equals(bucket.bucket()))
@@ -103,12 +102,12 @@ public final class Undeletion implements Restore {
         this.horizonMs = metadata.history().horizonMs();
         this.origin = origin;
         this.ids = ids;
-        this.batchQuotas = new BatchQuotas(batchQuotas);
+        this.batches = batches;
     }
 
     @Override
     public ListingDiff changes(String prefix, String after, int changesMax) {
-        var query = new ListQuery(bucket, prefix, "", after, ListQuery.KEYS_MAX);
+        var query = new ListQuery(bucket.bucket(), prefix, "", after, ListQuery.KEYS_MAX);
         ListingDiff page =
                 ListingDiff.of(
                         metadata.listDeleted(query, scope.sinceMs(), scope.versions()),
@@ -129,12 +128,7 @@ public final class Undeletion implements Restore {
         if (isBucketDeleted && dryRun) {
             return changes.stream().map(one -> RestoreStep.of(one, Outcome.PLANNED, "")).toList();
         }
-        Quotas quotas = batchQuotas.next(dryRun);
-        Function<KeyChange, List<RestoreStep>> undo = one -> undoKey(one, guard, quotas, dryRun);
-        return changes.stream()
-                .gather(Gatherers.mapConcurrent(PointInTimeRestore.KEYS_IN_FLIGHT_MAX, undo))
-                .flatMap(List::stream)
-                .toList();
+        return batches.run(dryRun, quotas -> PointInTimeRestore.undoAll(changes, one -> undoKey(one, guard, quotas, dryRun).stream()));
     }
 
     private List<RestoreStep> undoKey(
@@ -150,13 +144,13 @@ public final class Undeletion implements Restore {
                 var restore =
                         new PointInTimeRestore(
                                 metadata,
-                                bucketRow,
+                                bucket,
                                 Point.at(timeMs),
                                 timeMs + horizonMs,
                                 startMs,
                                 origin,
                                 ids,
-                                batchQuotas);
+                                batches);
                 String[] lost = {""};
                 Guard noting =
                         (key, past, annotations, current) -> {
@@ -178,7 +172,7 @@ public final class Undeletion implements Restore {
     private List<RestoreStep> undoVersions(
             KeyChange change, DeletedVersion newest, Guard guard, Quotas quotas, boolean dryRun) {
         List<RestoreStep> steps = new ArrayList<>();
-        ObjectRow current = metadata.object(bucket, change.key()).orElse(null);
+        ObjectRow current = metadata.object(bucket.bucket(), change.key()).orElse(null);
         VersionName survivor =
                 current != null && isSurvivor(change.key(), current, newest)
                         ? new VersionName.ExactVersion(current.sequence(), current.id())
@@ -226,7 +220,7 @@ public final class Undeletion implements Restore {
         }
         try {
             ObjectRow then =
-                    uncoveredMs == 0 ? null : metadata.findAsOf(bucket, key, uncoveredMs).row();
+                    uncoveredMs == 0 ? null : metadata.findAsOf(bucket.bucket(), key, uncoveredMs).row();
             return then != null && then.id().equals(current.id());
         } catch (OutOfHistoryException _) {
             return false;
@@ -258,18 +252,18 @@ public final class Undeletion implements Restore {
             Quotas quotas,
             boolean dryRun) {
         String key = change.key();
-        FoundVersion named = metadata.find(bucket, key, version.name());
+        FoundVersion named = metadata.find(bucket.bucket(), key, version.name());
         VersionRow existing = named.row() != null ? named.row() : named.marker();
         if (existing != null) {
             return existing.sequence() == version.sequence() ? null : impossible(change, REPLACED);
         }
         ObjectRow past = deleted.row();
-        ObjectRow current = metadata.object(bucket, key).orElse(null);
+        ObjectRow current = metadata.object(bucket.bucket(), key).orElse(null);
         List<Annotation> annotations =
                 past == null
                         ? List.of()
                         : Point.at(deleted.deletedMs() - 1)
-                                .annotations(metadata, bucket, key, past)
+                                .annotations(metadata, bucket.bucket(), key, past)
                                 .orElse(null);
         if (annotations == null) {
             return impossible(change, "its data has left the history window");
@@ -339,13 +333,13 @@ public final class Undeletion implements Restore {
         ObjectRow past = deleted.row();
         if (past == null) {
             return new DeleteObject(
-                    id, bucket, key, position, version.modifiedMs(), null, false, true, origin);
+                    id, bucket.bucket(), key, position, version.modifiedMs(), null, false, true, origin);
         }
         long timeMs = deleted.deletedMs() - 1;
         long leaseEndMs = timeMs + horizonMs;
         return new CommitObject(
                 id,
-                bucket,
+                bucket.bucket(),
                 key,
                 past.version()
                         .withIdentity(
@@ -362,7 +356,7 @@ public final class Undeletion implements Restore {
     }
 
     private @Nullable DeletedVersion below(String key, long sequence) {
-        return metadata.deletedVersion(bucket, key, scope.sinceMs(), sequence).orElse(null);
+        return metadata.deletedVersion(bucket.bucket(), key, scope.sinceMs(), sequence).orElse(null);
     }
 
     private static RestoreStep impossible(KeyChange change, String reason) {

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.object;
 
 import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
+import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -81,7 +82,7 @@ record Restores(VersionTables versions, CloneTables clones) {
                 && !replaced.equals(state.row())) {
             return rejected(
                     Rejection.INVALID_BUCKET_STATE,
-                    "it would replace an older null version; enable versioning, then repeat this");
+                    RestoreStep.REPLACES_NULL_VERSION);
         }
         if (!(decision.events().getFirst() instanceof ObjectCommitted committed)) {
             return decision;

@@ -340,7 +340,7 @@ class UndeletionTest {
                                 scope,
                                 () -> setVersioning(BucketVersioning.SUSPENDED)))
                 .singleElement()
-                .matches(step -> step.detail().contains("older null version"));
+                .matches(step -> step.detail().equals(RestoreStep.REPLACES_NULL_VERSION));
         assertThat(described()).isEqualTo(before);
 
         setVersioning(BucketVersioning.ENABLED);

@@ -27,7 +27,7 @@ public final class TestRestore {
                 metadata.history().endsMs(),
                 RequestOrigin.system("restore", bucket.name()),
                 ids,
-                () -> _ -> Optional.empty());
+                (_, batch) -> batch.apply(_ -> Optional.empty()));
     }
 
     /** Starts an undelete now. It asks for an id just before each command. */
@@ -40,7 +40,7 @@ public final class TestRestore {
                 metadata.history().endsMs(),
                 RequestOrigin.system("undelete", bucket.name()),
                 ids,
-                () -> _ -> Optional.empty());
+                (_, batch) -> batch.apply(_ -> Optional.empty()));
     }
 
     /** Runs a restore of all keys. A second call repeats it, as after a crash. */

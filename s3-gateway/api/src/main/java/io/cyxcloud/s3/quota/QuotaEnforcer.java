@@ -106,8 +106,12 @@ public final class QuotaEnforcer {
      * could be in flight.
      */
     public <T> T inTurn(BucketRow bucket, Supplier<T> work) {
+        return inTurn(bucket, QuotaDocument.read(metadata, bucket.name()), work);
+    }
+
+    private <T> T inTurn(BucketRow bucket, Quota quota, Supplier<T> work) {
         boolean ofOwner = ownerQuotas.apply(bucket.owner()).limitsStorage();
-        if (!ofOwner && !QuotaDocument.read(metadata, bucket.name()).limitsStorage()) {
+        if (!ofOwner && !quota.limitsStorage()) {
             return work.get();
         }
         Lock turn = TURNS.get(ofOwner ? bucket.owner() : bucket.bucket().toString());
@@ -121,11 +125,13 @@ public final class QuotaEnforcer {
         }
     }
 
-    /** Like {@link #reserve}, for a new fork, which gets its source's owner and quota. */
-    public void reserveForFork(BucketRow source, String name, StoredSize size) {
-        Quota quota = QuotaDocument.read(metadata, source.name());
+    /** Creates a fork in turn, or throws as {@link #reserve} does. It gets its source's owner. */
+    public <T> T fork(BucketRow source, String name, Quota quota, StoredSize size, Supplier<T> create) {
         new QuotaHeadroom("The bucket " + name, quota, StoredSize.NONE).reserve(size);
-        ownerHeadroom(source.owner()).ifPresent(headroom -> headroom.reserve(size));
+        return inTurn(source, Quota.NONE, () -> {
+            ownerHeadroom(source.owner()).ifPresent(headroom -> headroom.reserve(size));
+            return create.get();
+        });
     }
 
     private List<QuotaHeadroom> headrooms(BucketRow bucket) {

@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.snapshot;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
@@ -48,8 +50,11 @@ public record RestorePlan(
 
     /** Prepares the restore, and throws as its constructor does. */
     public Restore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
-        Supplier<PointInTimeRestore.Quotas> batches = () -> quotas.startBatch(bucket)::apply;
-        Restore restore =
+        // A dry run stores nothing, so reloading the usage would forget its earlier batches.
+        Map<BucketId, PointInTimeRestore.Quotas> planned = new ConcurrentHashMap<>();
+        Supplier<PointInTimeRestore.Quotas> load = () -> quotas.startBatch(bucket)::apply;
+        PointInTimeRestore.Batches batches = (dryRun, batch) -> dryRun ? batch.apply(planned.computeIfAbsent(bucket.bucket(), _ -> load.get())) : quotas.inTurn(bucket, () -> batch.apply(load.get()));
+        return
                 deletions == null
                         ? new PointInTimeRestore(
                                 metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
@@ -61,19 +66,5 @@ public record RestorePlan(
                                 origin,
                                 UUID::randomUUID,
                                 batches);
-        return new Restore() {
-            @Override
-            public ListingDiff changes(String prefix, String after, int changesMax) {
-                return restore.changes(prefix, after, changesMax);
-            }
-
-            @Override
-            public List<RestoreStep> undo(
-                    List<KeyChange> changes, PointInTimeRestore.Guard guard, boolean dryRun) {
-                return dryRun
-                        ? restore.undo(changes, guard, true)
-                        : quotas.inTurn(bucket, () -> restore.undo(changes, guard, false));
-            }
-        };
     }
 }

@@ -423,7 +423,7 @@ class KeyReplicationTest {
                         metadata.history().endsMs(),
                         RequestOrigin.UNKNOWN,
                         UUID::randomUUID,
-                        () -> _ -> Optional.empty());
+                        (_, batch) -> batch.apply(_ -> Optional.empty()));
         assertThat(
                         undeletion.undo(
                                 undeletion.changes("", "", 9).changes(),

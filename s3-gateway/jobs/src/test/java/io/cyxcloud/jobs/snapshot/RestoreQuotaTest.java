@@ -119,18 +119,11 @@ class RestoreQuotaTest {
         delete("a");
         delete("b");
         BucketRow row = metadata.bucket("b").orElseThrow();
-        var restore =
-                new PointInTimeRestore(
-                        metadata,
-                        row,
-                        before,
-                        metadata.history().endsMs(),
-                        RequestOrigin.UNKNOWN,
-                        UUID::randomUUID,
-                        () -> QuotaEnforcer.ofOwner(metadata, QUOTA).startBatch(row)::apply);
+        var quotas = QuotaEnforcer.ofOwner(metadata, QUOTA);
+        Restore restore = new RestorePlan(before, "", null, RequestOrigin.UNKNOWN, metadata.history().endsMs(), false, null).open(metadata, row, quotas);
 
         assertThat(restore.changes("", "", 2).changes())
-                .map(one -> restore.undo(List.of(one), (_, _, _, _) -> true, true))
+                .map(one -> quotas.inTurn(row, () -> restore.undo(List.of(one), (_, _, _, _) -> true, true)))
                 .map(steps -> steps.getFirst().outcome())
                 .containsExactly(Outcome.PLANNED, Outcome.IMPOSSIBLE);
     }
