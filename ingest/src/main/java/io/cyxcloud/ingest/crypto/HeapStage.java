@@ -15,10 +15,10 @@ final class HeapStage {
     /** A segment with its tag. Longer messages get arrays of their own. */
     private static final int POOLED_BYTES = (64 << 10) + SegmentCipher.TAG_BYTES;
 
-    /** Arrays are held only while a thread computes, so two per core suffice. */
+    /** Arrays are held only while a thread computes, so the pool grows to about two per core. */
     private static final ArrayBlockingQueue<byte[]> POOL =
             new ArrayBlockingQueue<>(
-                    Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 16, 128));
+                    128);
 
     private HeapStage() {}
 

@@ -282,7 +282,7 @@ class ArchiveIT {
         Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0, end);
         try (var server =
                         new QueryServer(
-                                endpoint, authority.issue("metadata", "m"), new NoMetadata());
+                                endpoint, authority.issue("metadata", "m"), new NoMetadata(), 2);
                 var allowed = new RemoteArchive(List.of(down, endpoint), () -> projection);
                 var denied = new RemoteArchive(List.of(endpoint), () -> disk)) {
             server.serve(new ArchiveEndpoint(new FileArchive(store()), ArchiveReaders::mayRead));

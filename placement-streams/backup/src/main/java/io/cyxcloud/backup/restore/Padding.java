@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.restore;
 
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class Padding {
         int count =
                 Math.min(
                         longestFirst.size(),
-                        Math.min(PRODUCERS_MAX, Runtime.getRuntime().availableProcessors()));
+                        Math.min(PRODUCERS_MAX, ResourceBudget.ofProcess().cores()));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             CompletionService<Boolean> workers = new ExecutorCompletionService<>(threads);

@@ -43,6 +43,11 @@ public final class InlineLimit implements IntSupplier {
                 Thread::startVirtualThread);
     }
 
+    /** Returns whether a partition's backlog is above the bound that is divided by a number. */
+    public static boolean exceeds(StoredSize unpacked, int divisor) {
+        return unpacked.objectCount() > UNPACKED_MAX.objectCount() / divisor || unpacked.sizeBytes() > UNPACKED_MAX.sizeBytes() / divisor;
+    }
+
     @Override
     public int getAsInt() {
         if (writeCount.incrementAndGet() == WRITES_PER_CHECK) {
@@ -57,10 +62,7 @@ public final class InlineLimit implements IntSupplier {
             int divisor = wasFull ? 2 : 1;
             isFull =
                     unpacked.get()
-                            .anyMatch(size ->
-                                    size.objectCount() > UNPACKED_MAX.objectCount() / divisor
-                                            || size.sizeBytes()
-                                                    > UNPACKED_MAX.sizeBytes() / divisor);
+                            .anyMatch(size -> exceeds(size, divisor));
             if (isFull && !wasFull) {
                 LOG.warn("packing is behind, so small writes are slower; see 'cyxcloud job'");
             }

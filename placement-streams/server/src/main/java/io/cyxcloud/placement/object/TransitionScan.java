@@ -87,6 +87,13 @@ final class TransitionScan {
         });
     }
 
+    /** The index also has the keys that expire, which need no scan. */
+    private boolean mayHaveTransitions() {
+        Bytes table = StoreKeys.table(ObjectKeys.LIFECYCLES);
+        List<BucketId> buckets = rows.list(table, StoreKeys.after(table), ROWS_PER_PAGE, (at, _) -> ObjectKeys.bucketOf(at));
+        return buckets.size() == ROWS_PER_PAGE || buckets.stream().anyMatch(this::hasTransitions);
+    }
+
     private boolean hasTransitions(BucketId bucket) {
         return tables.lifecycle(bucket).rules().stream()
                 .anyMatch(rule ->
@@ -122,7 +129,7 @@ final class TransitionScan {
                                     : null);
                 }
             }
-            if (end == null && due.size() == KEYS_PER_PAGE) {
+            if (end == null && due.size() == KEYS_PER_PAGE && (length > 0 || mayHaveTransitions())) {
                 endAt(StoreKeys.next(due.getLast().at()), 0);
             }
             return this;

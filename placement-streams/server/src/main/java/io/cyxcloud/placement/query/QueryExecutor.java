@@ -64,11 +64,11 @@ final class QueryExecutor {
     private final Semaphore ownerQueryPermits = new Semaphore(OWNER_QUERIES_RESERVED);
     private final Set<PendingQuery> waiting = ConcurrentHashMap.newKeySet();
     private final Queue<PendingQuery> ready = new ConcurrentLinkedQueue<>();
-    private final Semaphore workerPermits =
-            new Semaphore(Runtime.getRuntime().availableProcessors());
+    private final Semaphore workerPermits;
     private final Runnable startWorkerTask = this::startWorker;
 
-    QueryExecutor(MetadataRoute route) {
+    QueryExecutor(MetadataRoute route, int workersMax) {
+ this.workerPermits = new Semaphore(workersMax);
         this.route = route;
     }
 

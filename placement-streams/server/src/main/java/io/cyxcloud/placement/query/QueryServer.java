@@ -58,8 +58,8 @@ public final class QueryServer implements AutoCloseable {
      *
      * @throws IllegalStateException if the TLS files are unusable or the address cannot be bound
      */
-    public QueryServer(QueryEndpoint bind, TlsFiles tls, MetadataRoute route) {
-        this.executor = new QueryExecutor(route);
+    public QueryServer(QueryEndpoint bind, TlsFiles tls, MetadataRoute route, int cores) {
+        this.executor = new QueryExecutor(route, cores);
         this.vertx =
                 Vertx.vertx(
                         new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));

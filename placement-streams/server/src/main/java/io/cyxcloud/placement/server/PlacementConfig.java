@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param name unique among instances and stable across restarts
  * @param stateDir the directory of the state stores, which are rebuilt from the log if it is empty
  * @param cacheBytes the off-heap memory of the stores; at least {@link #CACHE_BYTES_MIN}
+ * @param cores the number of queries that compute at a time
  * @param retention how long a deleted row may stay in the stores' files
  * @param endpoint the address at which gateways reach the query server
  * @param listenHost the address to listen on; empty: that of the endpoint
@@ -23,6 +24,7 @@ public record PlacementConfig(
         String name,
         Path stateDir,
         long cacheBytes,
+        int cores,
         Duration retention,
         QueryEndpoint endpoint,
         String listenHost,

@@ -89,7 +89,7 @@ class QueryOverTlsTest {
 
     private QueryEndpoint serve(String role) throws Exception {
         QueryEndpoint free = free();
-        open.add(new QueryServer(free, authority.issue(role, "p1"), new Backend(free)));
+        open.add(new QueryServer(free, authority.issue(role, "p1"), new Backend(free), 2));
         return free;
     }
 
@@ -288,7 +288,7 @@ class QueryOverTlsTest {
         TlsFiles serverTls = authority.issue("metadata", "p1");
         TlsFiles revokedTls = authority.issue("gateway", "g1");
         QueryEndpoint at = free();
-        open.add(new QueryServer(at, serverTls, new Backend(at)));
+        open.add(new QueryServer(at, serverTls, new Backend(at), 2));
         HttpRoute good = new HttpRoute(List.of(at), authority.issue("gateway", "g2"));
         HttpRoute revoked = new HttpRoute(List.of(at), revokedTls);
         open.addAll(List.of(good, revoked));
@@ -314,7 +314,7 @@ class QueryOverTlsTest {
         TlsFiles serverTls = authority.issue("metadata", "p1");
         TlsFiles clientTls = authority.issue("gateway", "g1");
         QueryEndpoint at = free();
-        open.add(new QueryServer(at, serverTls, new Backend(at)));
+        open.add(new QueryServer(at, serverTls, new Backend(at), 2));
         HttpRoute early = new HttpRoute(List.of(at), clientTls);
         open.add(early);
         warm(early);

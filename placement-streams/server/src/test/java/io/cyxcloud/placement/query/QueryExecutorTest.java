@@ -38,7 +38,7 @@ class QueryExecutorTest {
 
     private final Queue<CompletableFuture<Supplier<MetadataResponse>>> waits =
             new ConcurrentLinkedQueue<>();
-    private final QueryExecutor executor = new QueryExecutor(new Backend());
+    private final QueryExecutor executor = new QueryExecutor(new Backend(), 2);
 
     /**
      * A route whose waits the test completes. Its blocking path returns a distinct response, so

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.packing;
 
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
@@ -49,7 +50,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                         Math.clamp(
                                 budgetBytes / config.packBytesMax() / PACKS_PER_PASS,
                                 1,
-                                2 * Runtime.getRuntime().availableProcessors()),
+                                2 * ResourceBudget.ofProcess().cores()),
                         true);
         return id -> {
             if (!id.startsWith(PartitionJobs.ID_PREFIX)) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.packing;
 
+import io.cyxcloud.placement.client.InlineLimit;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackLabel;
@@ -71,10 +72,8 @@ final class PackingPass {
 
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * From about a quarter of the backlog at which gateways divert writes, a pass does not pause.
-     */
-    private static final StoredSize BEHIND = new StoredSize(125_000, 128L << 20);
+    /** From a quarter of the backlog at which gateways divert writes, a pass does not pause. */
+    private static final int BEHIND_DIVISOR = 4;
 
     private final PackerConfig config;
     private final Metadata metadata;
@@ -212,11 +211,6 @@ final class PackingPass {
         };
     }
 
-    private static boolean isBehind(StoredSize inline) {
-        return inline.objectCount() > BEHIND.objectCount()
-                || inline.sizeBytes() > BEHIND.sizeBytes();
-    }
-
     private void packInline(int partition, long beforeMs) throws IOException, InterruptedException {
         Bytes cursor = Bytes.EMPTY;
         do {
@@ -229,7 +223,7 @@ final class PackingPass {
                 addInline(version);
             }
             cursor = page.next();
-            if (cursor.size() > 0 && isBehind(metadata.unpacked(partition))) {
+            if (cursor.size() > 0 && InlineLimit.exceeds(metadata.unpacked(partition), BEHIND_DIVISOR)) {
                 resumedNanos = System.nanoTime();
             }
             if (!page.versions().isEmpty()) {

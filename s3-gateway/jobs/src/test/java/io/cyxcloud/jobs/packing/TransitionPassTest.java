@@ -82,6 +82,15 @@ class TransitionPassTest {
     private long revision;
 
     @Test
+    void manyExpiringKeysAreNoWork() {
+        setRule(new LifecycleRule.AfterDays(1), List.of());
+        for (int i = 0; i < 800; i++) {
+            put("k" + i, new Inline(key(), Bytes.copyOf(new byte[16]), 0));
+        }
+        assertThat(TransitionPass.hasWork(metadata)).isFalse();
+    }
+
+    @Test
     void namesThatShareAClassAreOnlyRenamed() throws IOException {
         Map<String, ObjectBody> bodies = putEveryKind();
         assertThat(TransitionPass.hasWork(metadata)).isFalse();
@@ -210,17 +219,16 @@ class TransitionPassTest {
     }
 
     private void transitionTo(String name) {
+        setRule(null, List.of(new LifecycleTransition(name, 0, 0L, 0)));
+    }
+
+    private void setRule(LifecycleRule.Expiration expiration, List<LifecycleTransition> transitions) {
         var rule =
                 new LifecycleRule(
                         "r",
                         true,
                         new LifecycleFilter(null, Map.of(), null, 1_000L),
-                        false,
-                        null,
-                        0,
-                        0,
-                        0,
-                        List.of(new LifecycleTransition(name, 0, 0L, 0)),
+                        false, expiration, 0, 0, 0, transitions,
                         List.of());
         var lifecycle =
                 new Lifecycle(

@@ -60,7 +60,7 @@ class MultiplexedQueryStreamTest {
     }
 
     private QueryServer serve() {
-        return new QueryServer(address, authority.issue("metadata", "p1"), new Backend());
+        return new QueryServer(address, authority.issue("metadata", "p1"), new Backend(), 2);
     }
 
     /**
