@@ -7,7 +7,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
-import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.LatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.time.Duration;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  *
  * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows
- * the earlier read latency. If the log is unreachable, the last throttle stays in effect; no
+ * the earlier latency. If the log is unreachable, the last throttle stays in effect; no
  * repairs can be scheduled then anyway.
  */
 final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
@@ -36,7 +36,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final ReadLatencyThrottler foreground;
+    private final LatencyThrottler foreground;
     private final BackgroundThread thread = new BackgroundThread("repair-pace");
     private volatile BackgroundThrottle throttle = BackgroundThrottle.FULL;
     private double loggedFraction = 1;
@@ -44,7 +44,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
 
     ThrottleFeed(KafkaAccess kafka, ThrottleLimits limits) {
         this.kafka = kafka;
-        this.foreground = new ReadLatencyThrottler(limits);
+        this.foreground = new LatencyThrottler(limits);
         thread.start(this::run);
     }
 
@@ -92,11 +92,9 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
                 || (fraction == 1 && loggedFraction < 1)) {
             loggedFraction = fraction;
             LOG.info(
-                    "repair and rebalancing use {} % of their budget: gateway read latency at the"
-                            + " disks is {} us, baseline {} us",
+                    "repair and rebalancing use {} % of their budget: {}",
                     Math.round(100 * fraction),
-                    Math.round(foreground.latencyUs()),
-                    Math.round(foreground.baselineUs()));
+                    foreground.describe());
         }
     }
 

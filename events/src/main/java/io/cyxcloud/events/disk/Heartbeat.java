@@ -26,6 +26,8 @@ import io.cyxcloud.events.value.DiskLocation;
  * @param gatewayReadBytes bytes returned to gateways since the last heartbeat
  * @param availableBytes bytes that the disk can still store, limited by its capacity and its file
  *     system; -1 if unknown
+ * @param gatewayWriteCount shards and pieces that gateways wrote since the last heartbeat
+ * @param gatewayWriteP99Us their 99th percentile latency, in microseconds; 0 without writes
  */
 public record Heartbeat(
         DiskId disk,
@@ -48,7 +50,7 @@ public record Heartbeat(
         long gatewayReadCount,
         long gatewayReadP99Us,
         long gatewayReadBytes,
-        long availableBytes) {
+        long availableBytes, long gatewayWriteCount, long gatewayWriteP99Us) {
     /** The scrub progress of a disk that is checking all shards after a sign of damage. */
     public static final int SUSPECT = -1;
 

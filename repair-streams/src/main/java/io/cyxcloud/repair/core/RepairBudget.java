@@ -8,7 +8,7 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
  *
  * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link
  * Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and
- * moves a quarter. When gateway reads slow down, the {@link BackgroundThrottle} reduces these
+ * moves a quarter. When gateway requests slow down, the {@link BackgroundThrottle} reduces these
  * limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k
  * available shards are never throttled.
  *

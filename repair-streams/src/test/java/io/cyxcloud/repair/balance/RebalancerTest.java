@@ -184,7 +184,7 @@ class RebalancerTest {
                         0,
                         0,
                         0,
-                        -1),
+                        -1, 0, 0),
                 nowMs);
     }
 

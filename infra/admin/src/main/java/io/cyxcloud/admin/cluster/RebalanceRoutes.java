@@ -12,7 +12,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.LatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.json.EventJson;
@@ -51,8 +51,8 @@ final class RebalanceRoutes {
     private static ClusterApi.Balance status(CyxConfig config, ClusterLog log)
             throws IOException, InterruptedException {
         KafkaAccess kafka = log.kafka();
-        ReadLatencyThrottler throttle =
-                new ReadLatencyThrottler(
+        LatencyThrottler throttle =
+                new LatencyThrottler(
                         ThrottleLimits.of(config.repair().throttleFloorPercent() / 100.0));
         Map<DiskId, Long> usedBytes = new HashMap<>();
         EventFeed heartbeats =
@@ -78,7 +78,7 @@ final class RebalanceRoutes {
                 report(map.rebalancePaused(), balance) + report(throttle));
     }
 
-    static JsonNode json(boolean isPaused, ClusterBalance balance, ReadLatencyThrottler throttle) {
+    static JsonNode json(boolean isPaused, ClusterBalance balance, LatencyThrottler throttle) {
         return EventJson.render(
                 new Balance(
                         isPaused,
@@ -107,18 +107,9 @@ final class RebalanceRoutes {
      * Formats the throttle as derived from the last few minutes. Repair processes have a longer
      * history.
      */
-    static String report(ReadLatencyThrottler throttle) {
-        String reads =
-                throttle.latencyUs() == 0
-                        ? "no gateway reads"
-                        : "gateway read latency is %.1f ms at a disk"
-                                        .formatted(throttle.latencyUs() / 1_000)
-                                + (Double.isInfinite(throttle.baselineUs())
-                                        ? ""
-                                        : ", baseline %.1f ms"
-                                                .formatted(throttle.baselineUs() / 1_000));
+    static String report(LatencyThrottler throttle) {
         return "repair and balancing may use %.0f %% of their budgets: %s%n"
-                .formatted(100 * throttle.throttle().ofCluster(), reads);
+                .formatted(100 * throttle.throttle().ofCluster(), throttle.describe());
     }
 
     /** Formats one summary line followed by one line per disk. */

@@ -10,7 +10,7 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.LatencyThrottler;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ class RebalanceRoutesTest {
 
     @Test
     void statusShowsRepairThrottle() {
-        ReadLatencyThrottler throttle = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+        LatencyThrottler throttle = new LatencyThrottler(ThrottleLimits.DEFAULT);
         assertThat(RebalanceRoutes.report(throttle)).contains("100 %", "no gateway reads");
         for (int second = 1; second <= 120; second++) {
             throttle.onHeartbeat(heartbeat(second < 90 ? 2_000 : 9_000), 1_000L * second);
@@ -59,7 +59,7 @@ class RebalanceRoutesTest {
                 100,
                 gatewayReadP99Us,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     @Test
@@ -88,7 +88,7 @@ class RebalanceRoutesTest {
                         RebalanceRoutes.json(
                                         true,
                                         balance,
-                                        new ReadLatencyThrottler(ThrottleLimits.of(0.1)))
+                                        new LatencyThrottler(ThrottleLimits.of(0.1)))
                                 .toString())
                 .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
     }

@@ -290,7 +290,7 @@ public record CyxConfig(
                     int inFlightMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
-                                    + " throttle allows when gateway reads slow down; 100: never"
+                                    + " throttle allows when gateway requests slow down; 100: never"
                                     + " throttle")
                     @Default("12")
                     @Range(min = 1, max = 100)

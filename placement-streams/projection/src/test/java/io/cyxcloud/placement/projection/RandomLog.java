@@ -326,7 +326,7 @@ final class RandomLog {
                 0,
                 0,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     private DiskId disk() {

@@ -679,7 +679,7 @@ class PlacementTopologyTest {
                             0,
                             0,
                             0,
-                            -1));
+                            -1, 0, 0));
         }
     }
 }

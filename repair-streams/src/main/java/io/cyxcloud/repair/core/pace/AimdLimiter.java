@@ -3,10 +3,10 @@ package io.cyxcloud.repair.core.pace;
 import java.util.Arrays;
 
 /**
- * Adapts a budget fraction to read latency by additive increase and multiplicative decrease, as in
+ * Adapts a budget fraction to latency by additive increase and multiplicative decrease, as in
  * TCP. The fraction grows while latency stays near its baseline and shrinks when latency rises.
  *
- * <p>The baseline is the best of the last ten minutes that had reads, as in delay-based congestion
+ * <p>The baseline is the best of the last ten minutes that had requests, as in delay-based congestion
  * control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within ten
  * minutes, and background work yields until then. Nothing is throttled in the first minute. Not
  * thread-safe; the caller supplies the time.
@@ -21,8 +21,8 @@ final class AimdLimiter {
     private static final long MINUTE_MS = 60_000;
     private static final int MINUTES = 10;
 
-    /** Minimum reads per step for the tail latency to be meaningful. */
-    private static final long READS_MIN = 20;
+    /** Minimum requests per step for the tail latency to be meaningful. */
+    private static final long REQUESTS_MIN = 20;
 
     /**
      * A latency rise that clients cannot notice over a network, however large it is in relative
@@ -42,9 +42,9 @@ final class AimdLimiter {
     private double fraction = 1;
     private double latencyUs;
     private double stepSum;
-    private long stepReads;
+    private long stepRequests;
     private double minuteSum;
-    private long minuteReads;
+    private long minuteRequests;
     private long stepEndMs;
     private long minuteEndMs;
     private int minute;
@@ -55,11 +55,11 @@ final class AimdLimiter {
         Arrays.fill(latencyUsByMinute, Double.POSITIVE_INFINITY);
     }
 
-    /** Records a number of reads and their 99th percentile latency. */
-    void addSample(long reads, long p99Us, long atMs) {
+    /** Records a number of requests and their 99th percentile latency. */
+    void addSample(long requests, long p99Us, long atMs) {
         advance(atMs);
-        stepSum += (double) reads * p99Us;
-        stepReads += reads;
+        stepSum += (double) requests * p99Us;
+        stepRequests += requests;
     }
 
     private void advance(long atMs) {
@@ -74,20 +74,20 @@ final class AimdLimiter {
         }
         if (atMs >= minuteEndMs) {
             latencyUsByMinute[minute] =
-                    minuteReads == 0 ? Double.POSITIVE_INFINITY : minuteSum / minuteReads;
+                    minuteRequests == 0 ? Double.POSITIVE_INFINITY : minuteSum / minuteRequests;
             minute = (minute + 1) % MINUTES;
             minuteSum = 0;
-            minuteReads = 0;
+            minuteRequests = 0;
             minuteEndMs = atMs + MINUTE_MS;
         }
     }
 
     private void step() {
-        if (stepReads < READS_MIN) {
-            fraction = Math.min(1, fraction * 2); // too few reads to protect
+        if (stepRequests < REQUESTS_MIN) {
+            fraction = Math.min(1, fraction * 2); // too few requests to protect
             latencyUs = 0;
         } else {
-            double stepUs = stepSum / stepReads;
+            double stepUs = stepSum / stepRequests;
             latencyUs = latencyUs == 0 ? stepUs : latencyUs + EWMA_WEIGHT * (stepUs - latencyUs);
             boolean isSlow = latencyUs > baselineUs() * (1 + riseMax) + SLACK_US;
             fraction =
@@ -95,17 +95,17 @@ final class AimdLimiter {
                             ? Math.max(floor, fraction * DECREASE_FACTOR)
                             : Math.min(1, fraction + INCREASE_STEP);
             minuteSum += stepSum;
-            minuteReads += stepReads;
+            minuteRequests += stepRequests;
         }
         stepSum = 0;
-        stepReads = 0;
+        stepRequests = 0;
     }
 
     double fraction() {
         return fraction;
     }
 
-    /** Returns the current read latency, or 0 without reads. */
+    /** Returns the current latency, or 0 without requests. */
     double latencyUs() {
         return latencyUs;
     }

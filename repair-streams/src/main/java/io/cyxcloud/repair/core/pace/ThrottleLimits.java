@@ -3,8 +3,8 @@ package io.cyxcloud.repair.core.pace;
 /**
  * Controls when and how far background work is throttled.
  *
- * @param floor fraction of the budget that is available at any read latency; above 0 and at most 1
- * @param clusterRise tolerated cluster-wide rise of read latency over its baseline; 0.15 means 15 %
+ * @param floor fraction of the budget that is available at any latency; above 0 and at most 1
+ * @param clusterRise tolerated cluster-wide rise of latency over its baseline; 0.15 means 15 %
  * @param diskRise tolerated rise on a single disk, which has fewer samples
  */
 public record ThrottleLimits(double floor, double clusterRise, double diskRise) {

@@ -55,6 +55,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final Cache<ShardId, Boolean> reported;
 
     private final LatencyWindow gatewayReads = new LatencyWindow();
+    private final LatencyWindow gatewayWrites = new LatencyWindow();
     private final LongAdder gatewayReadBytes = new LongAdder();
 
     DiskShardHandler(DiskId self, NodeDisks disks, StorageNodeLimits limits, InstantSource clock) {
@@ -120,9 +121,12 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     }
 
     private <T> CompletableFuture<T> prioritize(PeerIdentity from, CompletableFuture<T> write) {
-        return from.role() == PeerRole.GATEWAY
-                ? disks.priority().track(write)
-                : disks.priority().yieldAfterWrite(System.nanoTime(), write);
+        long startNs = System.nanoTime();
+        if (from.role() != PeerRole.GATEWAY) {
+            return disks.priority().yieldAfterWrite(startNs, write);
+        }
+        var _ = write.thenRun(() -> gatewayWrites.record(System.nanoTime() - startNs));
+        return disks.priority().track(write);
     }
 
     private ShardReceiver prioritize(PeerIdentity from, ShardReceiver upload) {
@@ -173,6 +177,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     /** Returns the latencies of gateway reads since the last call, including queue time. */
     LatencyWindow.Snapshot takeGatewayReads() {
         return gatewayReads.take();
+    }
+
+    LatencyWindow.Snapshot takeGatewayWrites() {
+        return gatewayWrites.take();
     }
 
     /** Returns the bytes served to gateways since the last call. */

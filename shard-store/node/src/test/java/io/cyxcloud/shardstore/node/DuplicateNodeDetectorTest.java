@@ -46,7 +46,7 @@ final class DuplicateNodeDetectorTest {
                 0,
                 0,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     @Test

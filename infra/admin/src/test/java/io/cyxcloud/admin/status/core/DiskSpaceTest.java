@@ -69,6 +69,6 @@ final class DiskSpaceTest {
                 0,
                 0,
                 0,
-                availableBytes);
+                availableBytes, 0, 0);
     }
 }

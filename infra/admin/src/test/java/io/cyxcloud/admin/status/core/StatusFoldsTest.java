@@ -323,7 +323,7 @@ class StatusFoldsTest {
                 0,
                 0,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     private static RepairScheduled command(int chunk, int attempt, int... indexes) {

@@ -272,7 +272,7 @@ final class RandomUsage {
                         count,
                         1,
                         count * 100L,
-                        -1));
+                        -1, 0, 0));
     }
 
     private void shard() {

@@ -107,7 +107,7 @@ class AdminCommandDeciderTest {
                 0,
                 0,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     private static CommandId id() {

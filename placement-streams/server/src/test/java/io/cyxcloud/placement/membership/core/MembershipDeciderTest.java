@@ -61,7 +61,7 @@ class MembershipDeciderTest {
                 0,
                 0,
                 0,
-                -1);
+                -1, 0, 0);
     }
 
     /** Ticks every 250 ms. Live disks send a heartbeat once per second. */

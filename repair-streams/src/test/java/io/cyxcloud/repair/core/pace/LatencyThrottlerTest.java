@@ -14,15 +14,16 @@ import org.junit.jupiter.api.Test;
  * Simulates disks whose noisy read latency rises with the budget fraction that background work
  * uses.
  */
-class ReadLatencyThrottlerTest {
+class LatencyThrottlerTest {
     private static final int DISKS = 14;
     private static final long BASELINE_US = 4_000;
     private static final int MINUTE_S = 60;
 
     private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-    private final ReadLatencyThrottler foreground =
-            new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+    private final LatencyThrottler foreground =
+            new LatencyThrottler(ThrottleLimits.DEFAULT);
+    private boolean writesOnly;
     private long nowMs = 1_700_000_000_000L;
 
     /** Mean read latency and mean throttle fraction over a period. */
@@ -77,10 +78,18 @@ class ReadLatencyThrottlerTest {
                 0,
                 0,
                 0,
-                reads,
+                writesOnly ? 0 : reads,
                 p99Us,
                 0,
-                -1);
+                -1, writesOnly ? reads : 0, p99Us);
+    }
+
+    @Test
+    void yieldsToWritesUntilTheyEnd() {
+        writesOnly = true;
+        neverThrottlesBelowTheFloor();
+        simulate(20, 0, 0);
+        assertThat(foreground.throttle()).isEqualTo(BackgroundThrottle.FULL);
     }
 
     @Test
