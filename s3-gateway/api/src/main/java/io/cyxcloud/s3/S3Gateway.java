@@ -58,9 +58,7 @@ public final class S3Gateway implements AutoCloseable {
                         reader,
                         inline,
                         packs,
-                        packs == null
-                                ? config::inlineSizeBytesMax
-                                : InlineLimit.of(config.inlineSizeBytesMax(), metadata),
+                        InlineLimit.of(config.inlineSizeBytesMax(), metadata),
                         config.regions(),
                         config.classes(),
                         System::currentTimeMillis,

@@ -189,7 +189,9 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
             case HistoryTrimmed trim -> trims.apply(trim);
             case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
-                if (!(ofStream instanceof StreamEvent.ForPack)) {
+                if (ofStream instanceof StreamEvent.ForPack) {
+ pace.onPackEvent();
+} else {
                     pace.onStreamEvent();
                 }
                 StreamRow before = tables.stream(ofStream.stream());
@@ -223,7 +225,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                         watermarks.sweepTimeMs(wallClockMs),
                         watermarks.timeMs(),
                         watermarks.isCurrent(wallClockMs));
-        for (int steps = pace.steps(dueCount() > 0); steps > 0; steps--) {
+        for (int steps = pace.steps(dueCount()); steps > 0; steps--) {
             ChunkOutputs outputs = newOutputs();
             context.apply(
                     change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the work that garbage collection does in each tick of a backlog. */
 class GarbageRateTest {
+    private static final String[] PACK_KEYS = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new);
+
     private final PackFixture at;
 
     GarbageRateTest(@TempDir Path directory) {
@@ -42,9 +44,8 @@ class GarbageRateTest {
         passMinutes(301);
         assertThat(tick()).isEqualTo(99);
 
-        String[] keys = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new);
         for (int i = 0; i < 4; i++) {
-            at.putPack(keys);
+            at.putPack(PACK_KEYS);
         }
         passMinutes(301);
         assertThat(tick()).isEqualTo(2);
@@ -56,9 +57,31 @@ class GarbageRateTest {
         int steps = 0;
         for (int i = 0; i < 10; i++) {
             IntStream.range(0, 1_000).forEach(_ -> pace.onShardEvent());
-            steps += pace.steps(true);
+            steps += pace.steps(1);
         }
         assertThat(steps).isEqualTo(2);
+    }
+
+    @Test
+    void theBacklogIsBoundedAtThirtyThousandStreamsASecond() {
+        SweepPace pace = new SweepPace();
+        long visits = 0;
+        for (int tick = 0; tick < 100; tick++) {
+            IntStream.range(0, 3 * 3_000).forEach(_ -> pace.onStreamEvent());
+            visits += 4 * 3_000 - 200L * pace.steps(visits);
+            assertThat(visits).isLessThan(120_000);
+        }
+    }
+
+    @Test
+    void newMembersPayForExpiredPacks() {
+        for (int i = 0; i < 7; i++) {
+            at.putPack(PACK_KEYS);
+        }
+        passMinutes(301);
+        assertThat(tick()).isEqualTo(2);
+        at.putPack(PACK_KEYS);
+        assertThat(tick()).isEqualTo(4);
     }
 
     @Test
