@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  *
  * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows
- * the earlier latency. If the log is unreachable, the last throttle stays in effect; no
- * repairs can be scheduled then anyway.
+ * the earlier latency. If the log is unreachable, the last throttle stays in effect; no repairs can
+ * be scheduled then anyway.
  */
 final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleFeed.class);
@@ -93,8 +93,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
             loggedFraction = fraction;
             LOG.info(
                     "repair and rebalancing use {} % of their budget: {}",
-                    Math.round(100 * fraction),
-                    foreground.describe());
+                    Math.round(100 * fraction), foreground.describe());
         }
     }
 

@@ -50,7 +50,9 @@ public record Heartbeat(
         long gatewayReadCount,
         long gatewayReadP99Us,
         long gatewayReadBytes,
-        long availableBytes, long gatewayWriteCount, long gatewayWriteP99Us) {
+        long availableBytes,
+        long gatewayWriteCount,
+        long gatewayWriteP99Us) {
     /** The scrub progress of a disk that is checking all shards after a sign of damage. */
     public static final int SUSPECT = -1;
 

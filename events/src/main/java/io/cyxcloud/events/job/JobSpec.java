@@ -23,4 +23,9 @@ public record JobSpec(
         String caller,
         long startedMs,
         String parameters,
-        boolean keepsSecret) {}
+        boolean keepsSecret) {
+    /** Returns whether another job has created this one for a part of its work. */
+    public boolean isShare() {
+        return kind.isContinuous() && !id.equals(kind.id(bucketName));
+    }
+}

@@ -196,7 +196,9 @@ final class SimHeartbeats {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     /** Returns whether the cluster map matches the true state of every node. */

@@ -16,9 +16,7 @@ final class HeapStage {
     private static final int POOLED_BYTES = (64 << 10) + SegmentCipher.TAG_BYTES;
 
     /** Arrays are held only while a thread computes, so the pool grows to about two per core. */
-    private static final ArrayBlockingQueue<byte[]> POOL =
-            new ArrayBlockingQueue<>(
-                    128);
+    private static final ArrayBlockingQueue<byte[]> POOL = new ArrayBlockingQueue<>(128);
 
     private HeapStage() {}
 

@@ -184,7 +184,9 @@ class RebalancerTest {
                         0,
                         0,
                         0,
-                        -1, 0, 0),
+                        -1,
+                        0,
+                        0),
                 nowMs);
     }
 

@@ -278,6 +278,9 @@ public final class JobRoutes {
     }
 
     private boolean maySee(JobRow job) {
+        if (job.spec().kind() == JobKind.REPLICATION && job.spec().isShare()) {
+            return false; // The bucket's job controls its shares, and reports for them.
+        }
         String action =
                 switch (job.spec().kind()) {
                     case MIGRATION -> "admin:ListMigrations";

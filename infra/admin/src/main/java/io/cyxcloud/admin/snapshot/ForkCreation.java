@@ -1,8 +1,5 @@
 package io.cyxcloud.admin.snapshot;
 
-import io.cyxcloud.placement.api.query.StoredSize;
-import io.cyxcloud.placement.client.QuotaDocument;
-import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.bucket.BucketRoutes;
@@ -12,10 +9,13 @@ import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.BucketReply;
+import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.SettingRow;
+import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.s3.auth.BucketAccessCache;
 import io.cyxcloud.s3.auth.core.Credentials;
@@ -118,9 +118,16 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
                         limit,
                         settings);
         // The fork gets the source's quota, which an old snapshot may exceed.
-        Quota quota = settings.stream().filter(one -> one.setting() == BucketSetting.QUOTA).map(one -> QuotaDocument.parse(one.document())).findAny().orElse(Quota.NONE);
+        Quota quota =
+                settings.stream()
+                        .filter(one -> one.setting() == BucketSetting.QUOTA)
+                        .map(one -> QuotaDocument.parse(one.document()))
+                        .findAny()
+                        .orElse(Quota.NONE);
         StoredSize size = metadata.size(List.of(id));
-        BucketReply reply = new QuotaEnforcer(metadata, users).fork(source, name, quota, size, () -> metadata.execute(create));
+        BucketReply reply =
+                new QuotaEnforcer(metadata, users)
+                        .fork(source, name, quota, size, () -> metadata.execute(create));
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw AdminException.conflict(
                     "cannot create the bucket: " + rejected.reason() + ": " + rejected.detail());

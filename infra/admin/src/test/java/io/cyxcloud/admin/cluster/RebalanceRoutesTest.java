@@ -59,7 +59,9 @@ class RebalanceRoutesTest {
                 100,
                 gatewayReadP99Us,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     @Test
@@ -86,9 +88,7 @@ class RebalanceRoutesTest {
         assertThat(RebalanceRoutes.report(false, balance)).contains("is active");
         assertThat(
                         RebalanceRoutes.json(
-                                        true,
-                                        balance,
-                                        new LatencyThrottler(ThrottleLimits.of(0.1)))
+                                        true, balance, new LatencyThrottler(ThrottleLimits.of(0.1)))
                                 .toString())
                 .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
     }

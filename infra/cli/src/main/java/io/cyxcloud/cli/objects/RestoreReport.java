@@ -90,10 +90,7 @@ final class RestoreReport {
     }
 
     void printSummary(HistoryApi.RestoreResult result) {
-        long unlisted =
-                result.changed()
-                        + result.skipped()
-                        - stepCount();
+        long unlisted = result.changed() + result.skipped() - stepCount();
         if (unlisted > 0) {
             err.printf(
                     Locale.ROOT,

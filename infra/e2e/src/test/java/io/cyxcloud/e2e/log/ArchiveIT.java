@@ -546,7 +546,9 @@ class ArchiveIT {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     private record FailingAfterCreate(BackupStore store, AtomicInteger listings)

@@ -184,7 +184,9 @@ class BrokerRestartIT {
                         0,
                         0,
                         0,
-                        -1, 0, 0);
+                        -1,
+                        0,
+                        0);
         try (EventLog log =
                 new EventLog(
                         BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {

@@ -296,7 +296,7 @@ public record CyxConfig(
                     @Range(min = 1, max = 100)
                     int throttleFloorPercent,
             @Doc(
-                            "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as gateway reads allow, and at least 10GB")
+                            "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as requests allow, and at least 10GB")
                     @Default("0")
                     ByteSize rebalanceBytesPerHour,
             @Doc(

@@ -88,6 +88,7 @@ public final class JobMeters {
                         .count();
         List<ReplicationProgress> buckets =
                 store.list(JobKind.REPLICATION.id(""))
+                        .filter(job -> !job.spec().isShare())
                         .map(job -> ReplicationProgress.read(store.metadata(), job))
                         .toList();
         VALUES.forEach((metric, value) ->

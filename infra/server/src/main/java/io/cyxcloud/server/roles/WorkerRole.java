@@ -11,10 +11,10 @@ import io.cyxcloud.jobs.engine.JobType;
 import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.jobs.inventory.InventoryDelivery;
 import io.cyxcloud.jobs.migration.MigrationJob;
+import io.cyxcloud.jobs.migration.RemoteStore;
 import io.cyxcloud.jobs.packing.BackgroundPacker;
 import io.cyxcloud.jobs.packing.PackerConfig;
-import io.cyxcloud.jobs.replication.BucketReplication;
-import io.cyxcloud.jobs.replication.ReplicationProgress;
+import io.cyxcloud.jobs.replication.ReplicationJob;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.snapshot.ScheduleJob;
@@ -115,13 +115,14 @@ final class WorkerRole {
                                     new MigrationJob(
                                             run, cluster.jobSecrets(), gateway, meters::add));
             case REPLICATION ->
-                    JobType.continuous(
-                            job -> ReplicationProgress.needsWorker(metadata, job),
-                            run ->
-                                    new BucketReplication(
-                                            run,
-                                            cluster.jobSecrets(),
-                                            cluster.shared(RawS3Client.class, gateway::get)));
+                    ReplicationJob.type(
+                            metadata,
+                            job ->
+                                    new ReplicationJob.Clients(
+                                            cluster.shared(RawS3Client.class, gateway::get),
+                                            cluster.jobSecrets()
+                                                    .decrypt(job, RemoteStore.class)
+                                                    .open()));
             case SCHEDULE ->
                     JobType.continuous(
                             job -> ScheduleJob.hasWork(job, System.currentTimeMillis()),

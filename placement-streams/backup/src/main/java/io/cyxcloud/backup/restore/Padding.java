@@ -1,7 +1,7 @@
 package io.cyxcloud.backup.restore;
 
-import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
 import java.util.HashMap;

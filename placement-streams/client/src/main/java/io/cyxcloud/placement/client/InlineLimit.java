@@ -45,7 +45,8 @@ public final class InlineLimit implements IntSupplier {
 
     /** Returns whether a partition's backlog is above the bound that is divided by a number. */
     public static boolean exceeds(StoredSize unpacked, int divisor) {
-        return unpacked.objectCount() > UNPACKED_MAX.objectCount() / divisor || unpacked.sizeBytes() > UNPACKED_MAX.sizeBytes() / divisor;
+        return unpacked.objectCount() > UNPACKED_MAX.objectCount() / divisor
+                || unpacked.sizeBytes() > UNPACKED_MAX.sizeBytes() / divisor;
     }
 
     @Override
@@ -60,9 +61,7 @@ public final class InlineLimit implements IntSupplier {
         try {
             boolean wasFull = isFull;
             int divisor = wasFull ? 2 : 1;
-            isFull =
-                    unpacked.get()
-                            .anyMatch(size -> exceeds(size, divisor));
+            isFull = unpacked.get().anyMatch(size -> exceeds(size, divisor));
             if (isFull && !wasFull) {
                 LOG.warn("packing is behind, so small writes are slower; see 'cyxcloud job'");
             }

@@ -138,7 +138,7 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Returns the jobs whose ids have a prefix.
+     * Returns the jobs whose ids have a prefix, without their shares.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException if there is no response within
      *     the deadline
@@ -156,6 +156,7 @@ public final class StateCounts implements AutoCloseable {
                             until);
             jobs.addAll(page.rows());
         } while (page.truncated());
+        jobs.removeIf(job -> job.spec().isShare());
         return jobs;
     }
 

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.restore;
 
-import java.util.stream.Stream;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.AttributePath;
@@ -44,6 +43,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,11 +184,27 @@ public final class PointInTimeRestore implements Restore {
     public List<RestoreStep> undo(List<KeyChange> changes, Guard guard, boolean dryRun) {
         boolean hasSnapshots =
                 new Clones(metadata).of(bucket).stream().anyMatch(one -> one.id().isSnapshot());
-        return batches.run(dryRun, quotas -> undoAll(changes, change -> Stream.ofNullable(undoKey(change, guard, quotas, hasSnapshots, dryRun))));
+        return batches.run(
+                dryRun,
+                quotas ->
+                        undoAll(
+                                changes,
+                                change ->
+                                        Stream.ofNullable(
+                                                undoKey(
+                                                        change,
+                                                        guard,
+                                                        quotas,
+                                                        hasSnapshots,
+                                                        dryRun))));
     }
 
-    static List<RestoreStep> undoAll(List<KeyChange> changes, Function<KeyChange, Stream<RestoreStep>> undo) {
-        return changes.stream().gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo)).flatMap(steps -> steps).toList();
+    static List<RestoreStep> undoAll(
+            List<KeyChange> changes, Function<KeyChange, Stream<RestoreStep>> undo) {
+        return changes.stream()
+                .gather(Gatherers.mapConcurrent(KEYS_IN_FLIGHT_MAX, undo))
+                .flatMap(steps -> steps)
+                .toList();
     }
 
     @Nullable RestoreStep undoKey(
@@ -225,9 +241,7 @@ public final class PointInTimeRestore implements Restore {
             return overtaken(change);
         }
         if (replacesOlderVersion(key, current)) {
-            return impossible(
-                    change,
-                    RestoreStep.REPLACES_NULL_VERSION);
+            return impossible(change, RestoreStep.REPLACES_NULL_VERSION);
         }
         if (past != null) {
             boolean keepsCurrent = hasSnapshots || (now != null && now.versioned());
@@ -355,7 +369,12 @@ public final class PointInTimeRestore implements Restore {
             case NO_SUCH_BUCKET -> throw new NoSuchBucketException(rejected.detail());
             case PRECONDITION_FAILED, NO_SUCH_KEY -> overtaken(change);
             case LEASE_EXPIRED -> impossible(change, "its data has left the history window");
-            default -> impossible(change, rejected.detail().isEmpty() ? rejected.reason().name() : rejected.detail());
+            default ->
+                    impossible(
+                            change,
+                            rejected.detail().isEmpty()
+                                    ? rejected.reason().name()
+                                    : rejected.detail());
         };
     }
 

@@ -9,7 +9,8 @@ import io.cyxcloud.placement.restore.core.KeyChange;
  * @param detail the id of an undeleted version, and what it has lost or why it was skipped
  */
 public record RestoreStep(String key, String action, Outcome outcome, String detail) {
-    public static final String REPLACES_NULL_VERSION = "it would replace an older null version; enable versioning, then repeat this";
+    public static final String REPLACES_NULL_VERSION =
+            "it would replace an older null version; enable versioning, then repeat this";
 
     /** The result of undoing a change. */
     public enum Outcome {

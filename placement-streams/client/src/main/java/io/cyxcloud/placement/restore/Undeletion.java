@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.restore;
 
-import io.cyxcloud.placement.restore.PointInTimeRestore.Batches;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.AttributePath;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -11,7 +10,6 @@ import io.cyxcloud.events.object.ObjectIdentity;
 import io.cyxcloud.events.object.ReplicaOrigin;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.object.WriteMethod;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -29,6 +27,7 @@ import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
+import io.cyxcloud.placement.restore.PointInTimeRestore.Batches;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Guard;
 import io.cyxcloud.placement.restore.PointInTimeRestore.Quotas;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
@@ -40,9 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,7 +125,11 @@ public final class Undeletion implements Restore {
         if (isBucketDeleted && dryRun) {
             return changes.stream().map(one -> RestoreStep.of(one, Outcome.PLANNED, "")).toList();
         }
-        return batches.run(dryRun, quotas -> PointInTimeRestore.undoAll(changes, one -> undoKey(one, guard, quotas, dryRun).stream()));
+        return batches.run(
+                dryRun,
+                quotas ->
+                        PointInTimeRestore.undoAll(
+                                changes, one -> undoKey(one, guard, quotas, dryRun).stream()));
     }
 
     private List<RestoreStep> undoKey(
@@ -220,7 +221,9 @@ public final class Undeletion implements Restore {
         }
         try {
             ObjectRow then =
-                    uncoveredMs == 0 ? null : metadata.findAsOf(bucket.bucket(), key, uncoveredMs).row();
+                    uncoveredMs == 0
+                            ? null
+                            : metadata.findAsOf(bucket.bucket(), key, uncoveredMs).row();
             return then != null && then.id().equals(current.id());
         } catch (OutOfHistoryException _) {
             return false;
@@ -333,7 +336,15 @@ public final class Undeletion implements Restore {
         ObjectRow past = deleted.row();
         if (past == null) {
             return new DeleteObject(
-                    id, bucket.bucket(), key, position, version.modifiedMs(), null, false, true, origin);
+                    id,
+                    bucket.bucket(),
+                    key,
+                    position,
+                    version.modifiedMs(),
+                    null,
+                    false,
+                    true,
+                    origin);
         }
         long timeMs = deleted.deletedMs() - 1;
         long leaseEndMs = timeMs + horizonMs;
@@ -356,7 +367,8 @@ public final class Undeletion implements Restore {
     }
 
     private @Nullable DeletedVersion below(String key, long sequence) {
-        return metadata.deletedVersion(bucket.bucket(), key, scope.sinceMs(), sequence).orElse(null);
+        return metadata.deletedVersion(bucket.bucket(), key, scope.sinceMs(), sequence)
+                .orElse(null);
     }
 
     private static RestoreStep impossible(KeyChange change, String reason) {

@@ -326,7 +326,9 @@ final class RandomLog {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     private DiskId disk() {

@@ -74,7 +74,9 @@ record JobTable(Rows rows) {
             JobRow job = find(id);
             if (job != null && job.spec().bucketName().equals(bucket)) {
                 store(id, null);
-                if (!job.state().hasEnded() && job.spec().kind() != JobKind.RESTORE) {
+                if (!job.state().hasEnded()
+                        && job.spec().kind() != JobKind.RESTORE
+                        && !job.spec().isShare()) {
                     unfinished.add(job.spec().kind());
                 }
             }

@@ -190,8 +190,8 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
             case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
                 if (ofStream instanceof StreamEvent.ForPack) {
- pace.onPackEvent();
-} else {
+                    pace.onPackEvent();
+                } else {
                     pace.onStreamEvent();
                 }
                 StreamRow before = tables.stream(ofStream.stream());

@@ -2,7 +2,6 @@ package io.cyxcloud.placement.object;
 
 import static io.cyxcloud.placement.object.core.ObjectDecider.rejected;
 
-import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.events.object.Annotation;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -23,6 +22,7 @@ import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.RestoredVersions;
 import io.cyxcloud.placement.object.core.SharedObjects;
+import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +80,7 @@ record Restores(VersionTables versions, CloneTables clones) {
         if (decision.events().stream().anyMatch(Restores::writesNullVersion)
                 && state.find(new NullVersion()) instanceof ObjectRow replaced
                 && !replaced.equals(state.row())) {
-            return rejected(
-                    Rejection.INVALID_BUCKET_STATE,
-                    RestoreStep.REPLACES_NULL_VERSION);
+            return rejected(Rejection.INVALID_BUCKET_STATE, RestoreStep.REPLACES_NULL_VERSION);
         }
         if (!(decision.events().getFirst() instanceof ObjectCommitted committed)) {
             return decision;

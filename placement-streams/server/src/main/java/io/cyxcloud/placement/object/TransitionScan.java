@@ -90,7 +90,12 @@ final class TransitionScan {
     /** The index also has the keys that expire, which need no scan. */
     private boolean mayHaveTransitions() {
         Bytes table = StoreKeys.table(ObjectKeys.LIFECYCLES);
-        List<BucketId> buckets = rows.list(table, StoreKeys.after(table), ROWS_PER_PAGE, (at, _) -> ObjectKeys.bucketOf(at));
+        List<BucketId> buckets =
+                rows.list(
+                        table,
+                        StoreKeys.after(table),
+                        ROWS_PER_PAGE,
+                        (at, _) -> ObjectKeys.bucketOf(at));
         return buckets.size() == ROWS_PER_PAGE || buckets.stream().anyMatch(this::hasTransitions);
     }
 
@@ -129,7 +134,9 @@ final class TransitionScan {
                                     : null);
                 }
             }
-            if (end == null && due.size() == KEYS_PER_PAGE && (length > 0 || mayHaveTransitions())) {
+            if (end == null
+                    && due.size() == KEYS_PER_PAGE
+                    && (length > 0 || mayHaveTransitions())) {
                 endAt(StoreKeys.next(due.getLast().at()), 0);
             }
             return this;

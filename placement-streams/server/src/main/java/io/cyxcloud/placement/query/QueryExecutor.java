@@ -68,7 +68,7 @@ final class QueryExecutor {
     private final Runnable startWorkerTask = this::startWorker;
 
     QueryExecutor(MetadataRoute route, int workersMax) {
- this.workerPermits = new Semaphore(workersMax);
+        this.workerPermits = new Semaphore(workersMax);
         this.route = route;
     }
 

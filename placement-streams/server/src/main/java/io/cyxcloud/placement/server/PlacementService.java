@@ -134,7 +134,8 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
                                                 .thenApply(LogPosition::offset)),
                         listener);
         try {
-            server = new QueryServer(config.listenEndpoint(), config.tls(), queries, config.cores());
+            server =
+                    new QueryServer(config.listenEndpoint(), config.tls(), queries, config.cores());
         } catch (RuntimeException e) {
             queries.close();
             folds.close();

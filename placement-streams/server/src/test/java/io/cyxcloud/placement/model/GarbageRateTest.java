@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the work that garbage collection does in each tick of a backlog. */
 class GarbageRateTest {
-    private static final String[] PACK_KEYS = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new);
+    private static final String[] PACK_KEYS =
+            IntStream.range(0, 1_000).mapToObj(i -> "k" + i).toArray(String[]::new);
 
     private final PackFixture at;
 

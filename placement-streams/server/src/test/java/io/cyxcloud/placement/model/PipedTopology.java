@@ -137,7 +137,9 @@ final class PipedTopology implements AutoCloseable {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     void stored(int index, int disk) {

@@ -679,7 +679,9 @@ class PlacementTopologyTest {
                             0,
                             0,
                             0,
-                            -1, 0, 0));
+                            -1,
+                            0,
+                            0));
         }
     }
 }

@@ -3,12 +3,12 @@ package io.cyxcloud.repair.core.pace;
 import java.util.Arrays;
 
 /**
- * Adapts a budget fraction to latency by additive increase and multiplicative decrease, as in
- * TCP. The fraction grows while latency stays near its baseline and shrinks when latency rises.
+ * Adapts a budget fraction to latency by additive increase and multiplicative decrease, as in TCP.
+ * The fraction grows while latency stays near its baseline and shrinks when latency rises.
  *
- * <p>The baseline is the best of the last ten minutes that had requests, as in delay-based congestion
- * control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within ten
- * minutes, and background work yields until then. Nothing is throttled in the first minute. Not
+ * <p>The baseline is the best of the last ten minutes that had requests, as in delay-based
+ * congestion control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within
+ * ten minutes, and background work yields until then. Nothing is throttled in the first minute. Not
  * thread-safe; the caller supplies the time.
  */
 final class AimdLimiter {

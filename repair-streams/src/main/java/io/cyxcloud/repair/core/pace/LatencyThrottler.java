@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Derives the background throttle from the latencies of gateways' requests that disks report in heartbeats,
- * both for the cluster and for individual slow disks. The same heartbeats always yield the same
- * throttle. Not thread-safe.
+ * Derives the background throttle from the latencies of gateways' requests that disks report in
+ * heartbeats, both for the cluster and for individual slow disks. The same heartbeats always yield
+ * the same throttle. Not thread-safe.
  */
 public final class LatencyThrottler {
     /** A disk without a heartbeat for this long is dropped. */
@@ -53,7 +53,9 @@ public final class LatencyThrottler {
      */
     public void onHeartbeat(Heartbeat heartbeat, long atMs) {
         cluster.add(heartbeat, atMs);
-        disks.computeIfAbsent(heartbeat.disk(), _ -> new Limiters(limits.floor(), limits.diskRise())).add(heartbeat, atMs);
+        disks.computeIfAbsent(
+                        heartbeat.disk(), _ -> new Limiters(limits.floor(), limits.diskRise()))
+                .add(heartbeat, atMs);
         if (atMs >= nextExpiryMs || atMs < nextExpiryMs - 2 * DISK_EXPIRY_MS) {
             nextExpiryMs = atMs + DISK_EXPIRY_MS;
             disks.values()
@@ -80,7 +82,10 @@ public final class LatencyThrottler {
         if (limiter.latencyUs() == 0) {
             return "no gateway " + kind + "s";
         }
-        return "gateway %s latency is %.1f ms at a disk".formatted(kind, limiter.latencyUs() / 1_000)
-                + (Double.isInfinite(limiter.baselineUs()) ? "" : ", baseline %.1f ms".formatted(limiter.baselineUs() / 1_000));
+        return "gateway %s latency is %.1f ms at a disk"
+                        .formatted(kind, limiter.latencyUs() / 1_000)
+                + (Double.isInfinite(limiter.baselineUs())
+                        ? ""
+                        : ", baseline %.1f ms".formatted(limiter.baselineUs() / 1_000));
     }
 }

@@ -21,8 +21,7 @@ class LatencyThrottlerTest {
 
     private final long seed = Seeds.next();
     private final Random random = new Random(seed);
-    private final LatencyThrottler foreground =
-            new LatencyThrottler(ThrottleLimits.DEFAULT);
+    private final LatencyThrottler foreground = new LatencyThrottler(ThrottleLimits.DEFAULT);
     private boolean writesOnly;
     private long nowMs = 1_700_000_000_000L;
 
@@ -81,7 +80,9 @@ class LatencyThrottlerTest {
                 writesOnly ? 0 : reads,
                 p99Us,
                 0,
-                -1, writesOnly ? reads : 0, p99Us);
+                -1,
+                writesOnly ? reads : 0,
+                p99Us);
     }
 
     @Test

@@ -111,7 +111,9 @@ class ReencodeScheduleTest {
                             0,
                             0,
                             0,
-                            -1, 0, 0));
+                            -1,
+                            0,
+                            0));
         }
 
         assertThat(ReencodeSpace.tightDisk(map, heartbeats, target, 20_000)).isEmpty();

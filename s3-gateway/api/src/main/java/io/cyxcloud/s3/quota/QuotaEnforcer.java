@@ -126,12 +126,16 @@ public final class QuotaEnforcer {
     }
 
     /** Creates a fork in turn, or throws as {@link #reserve} does. It gets its source's owner. */
-    public <T> T fork(BucketRow source, String name, Quota quota, StoredSize size, Supplier<T> create) {
+    public <T> T fork(
+            BucketRow source, String name, Quota quota, StoredSize size, Supplier<T> create) {
         new QuotaHeadroom("The bucket " + name, quota, StoredSize.NONE).reserve(size);
-        return inTurn(source, Quota.NONE, () -> {
-            ownerHeadroom(source.owner()).ifPresent(headroom -> headroom.reserve(size));
-            return create.get();
-        });
+        return inTurn(
+                source,
+                Quota.NONE,
+                () -> {
+                    ownerHeadroom(source.owner()).ifPresent(headroom -> headroom.reserve(size));
+                    return create.get();
+                });
     }
 
     private List<QuotaHeadroom> headrooms(BucketRow bucket) {

@@ -107,7 +107,8 @@ public final class JobEngine implements AutoCloseable {
             if (!isFree(job, type)) {
                 return;
             }
-            long runCount = runs.values().stream().filter(run -> run.isActive(kind)).count();
+            long runCount =
+                    runs.values().stream().filter(run -> run.competesWith(job.spec())).count();
             // Waiting one poll per doubling of its load lets less busy workers go first.
             if (SPREAD.contains(kind) && runCount >= 1L << pollCount) {
                 deferrals.put(job.id(), pollCount + 1);

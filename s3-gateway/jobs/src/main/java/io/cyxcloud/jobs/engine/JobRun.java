@@ -1,9 +1,9 @@
 package io.cyxcloud.jobs.engine;
 
-import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobLease;
 import io.cyxcloud.events.job.JobProgress;
 import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogUnavailableException;
@@ -183,8 +183,13 @@ public final class JobRun {
         }
     }
 
-    boolean isActive(JobKind kind) {
-        return claimed.spec().kind() == kind && keeper.isAlive();
+    /**
+     * Returns whether this run counts as load for a job. A bucket's shares spread by themselves.
+     */
+    boolean competesWith(JobSpec other) {
+        return claimed.spec().kind() == other.kind()
+                && (!other.isShare() || claimed.spec().bucket().equals(other.bucket()))
+                && keeper.isAlive();
     }
 
     /** Returns whether the worker may run the job again. After a failure, the others try first. */
@@ -207,7 +212,8 @@ public final class JobRun {
         return stopped.getCount() == 0;
     }
 
-    private boolean isOwn(JobRow stored) {
+    /** Returns whether a stored job is in the epoch of this run. */
+    public boolean isOwn(JobRow stored) {
         return stored.lease().epoch() == claimed.lease().epoch()
                 && stored.lease().owner().equals(claimed.lease().owner());
     }

@@ -20,6 +20,10 @@ public final class RateLimit {
         return new RateLimit(() -> perSecond, () -> {});
     }
 
+    public boolean isUnlimited() {
+        return perSecond.getAsLong() == 0;
+    }
+
     /** Returns the units of one second, up to a maximum. */
     public int budget(int unitsMax) {
         long rate = perSecond.getAsLong();

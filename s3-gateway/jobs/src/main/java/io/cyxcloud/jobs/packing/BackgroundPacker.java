@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
@@ -9,6 +8,7 @@ import io.cyxcloud.jobs.engine.BuiltInJob.Outcome;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import io.cyxcloud.placement.client.InlineLimit;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.PackLabel;
@@ -21,6 +20,7 @@ import io.cyxcloud.placement.api.query.PackCandidate;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.query.StoredVersion;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.placement.client.InlineLimit;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -223,7 +223,8 @@ final class PackingPass {
                 addInline(version);
             }
             cursor = page.next();
-            if (cursor.size() > 0 && InlineLimit.exceeds(metadata.unpacked(partition), BEHIND_DIVISOR)) {
+            if (cursor.size() > 0
+                    && InlineLimit.exceeds(metadata.unpacked(partition), BEHIND_DIVISOR)) {
                 resumedNanos = System.nanoTime();
             }
             if (!page.versions().isEmpty()) {

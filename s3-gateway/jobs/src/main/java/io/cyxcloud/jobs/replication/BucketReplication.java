@@ -2,13 +2,12 @@ package io.cyxcloud.jobs.replication;
 
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.jobs.copy.ParallelKeys;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.engine.JobRun;
-import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobWork;
 import io.cyxcloud.jobs.migration.BucketMigration;
-import io.cyxcloud.jobs.migration.RemoteStore;
 import io.cyxcloud.jobs.migration.RunLedger;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
@@ -18,7 +17,6 @@ import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
-import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.Unreplicated;
 import io.cyxcloud.placement.api.query.VersionPage;
@@ -34,22 +32,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicates one bucket. Each step does a page of each partition's queue, and a page of the
- * comparison if one is due.
+ * Replicates a {@link Share} of a bucket. Each step does a page of each partition's queue, and a
+ * page of the comparison if one is due.
  */
-public final class BucketReplication implements JobWork {
+final class BucketReplication implements JobWork {
     private static final Logger LOG = LoggerFactory.getLogger(BucketReplication.class);
 
     private static final int PROBLEM_CHARS_MAX = 1_500;
     private static final Duration IDLE_POLL = Duration.ofSeconds(1);
     private static final Duration BACKOFF = Duration.ofSeconds(3);
+
+    /** All other keys wait while those in flight end before a division. */
+    private static final Duration DRAIN_MAX = Duration.ofMinutes(1);
 
     private final Metadata metadata;
     private final BucketRow bucket;
@@ -57,33 +58,50 @@ public final class BucketReplication implements JobWork {
     private final RawS3Client own;
     private final RawS3Client remote;
     private final RunLedger ledger;
-    private final List<QueueReader> queues;
+    private final Share share;
+    private final int pageVersions;
+    private final Semaphore slots;
     private final KeysInFlight keys = new KeysInFlight();
     private volatile Scan scan;
+    private List<QueueReader> queues = List.of();
+    private boolean isComparisonBusy;
     private boolean wasFailing;
     private boolean isConfined;
 
     private volatile String problem;
     private volatile Trouble trouble;
 
-    /** Prepares a run. It does not close the client of this cluster, which has the root key. */
-    public BucketReplication(JobRun run, JobSecrets secrets, RawS3Client own) {
+    /** Prepares a run, given the bucket's job and a check before each write to the target. */
+    BucketReplication(
+            JobRun run, ReplicationJob.Worker worker, JobRow parent, Share share, Runnable fence)
+            throws IOException, InterruptedException {
         this.bucket = run.bucket();
         this.metadata = run.metadata().pinnedTo(bucket);
-        this.target = ReplicationTarget.of(run.job());
+        this.target = ReplicationTarget.of(parent);
         this.scan = Scan.of(run.job());
         this.problem = scan.summary();
         this.trouble = scan.trouble();
         this.ledger = new RunLedger(bucket.name(), MigrationProgress.START, this::log, _ -> {});
         ledger.limitRate(run.limit());
-        this.queues =
-                IntStream.range(0, metadata.objectPartitions())
-                        .mapToObj(
-                                partition -> new QueueReader(metadata, bucket.bucket(), partition))
-                        .toList();
-        this.own = own;
-        this.remote =
-                secrets.decrypt(run.job(), RemoteStore.class).open().fencedBy(run::requireLease);
+        this.share = share;
+        this.pageVersions = worker.pageVersions();
+        this.slots = worker.slots().get(bucket.bucket());
+        ReplicationJob.Clients clients = worker.connector().connect(parent);
+        this.own = clients.own();
+        this.remote = clients.remote().fencedBy(fence);
+    }
+
+    /** Returns whether the last step has found work for several workers. */
+    boolean isWorthDividing() {
+        return queues.size() > 1
+                && !keys.hasOlderThan(DRAIN_MAX)
+                && (isComparisonBusy
+                        || queues.stream().mapToLong(QueueReader::waitingCount).sum()
+                                >= pageVersions);
+    }
+
+    boolean hasKeysInFlight() {
+        return !keys.isIdle();
     }
 
     /** A failure does not end the run, because other keys are still in flight. */
@@ -133,6 +151,18 @@ public final class BucketReplication implements JobWork {
             problem = "";
             trouble = Trouble.NONE;
             return false;
+        }
+        List<Integer> partitions = share.partitions(metadata.objectPartitions()).boxed().toList();
+        if (partitions.size() != queues.size()) {
+            queues =
+                    partitions.stream()
+                            .map(partition ->
+                                    new QueueReader(
+                                            metadata,
+                                            bucket.bucket(),
+                                            partition,
+                                            pageVersions / 10))
+                            .toList();
         }
         scan = scan.forRules(rules);
         boolean wasCompared = scan.done();
@@ -225,7 +255,7 @@ public final class BucketReplication implements JobWork {
         VersionPage page =
                 metadata.versions(
                         new VersionsQuery(
-                                bucket.bucket(), "", "", scan.after(), null, ListQuery.KEYS_MAX));
+                                bucket.bucket(), "", "", scan.after(), null, pageVersions));
         // The next page starts after the last key, which may have more versions than are listed.
         List<String> due =
                 page.entries().stream()
@@ -234,8 +264,11 @@ public final class BucketReplication implements JobWork {
                                         || one.key().equals(page.nextKeyMarker()))
                         .map(ListedVersion::key)
                         .distinct()
+                        .filter(key -> share.has(bucket.bucket(), key))
                         .toList();
         ParallelKeys.forEach(due, key -> replicate(link, key, scope, 0, false));
+        // Shares divide the copying, but not the listing.
+        isComparisonBusy = page.truncated() && due.size() > pageVersions / 10;
         scan =
                 new Scan(
                         scan.rules(),
@@ -254,29 +287,25 @@ public final class BucketReplication implements JobWork {
     private void replicate(
             Link link, String key, Scope scope, long fromSequence, boolean clearsProblem)
             throws IOException {
-        new KeyReplication(link, key, scope)
-                .run(fromSequence)
-                .or(() -> clearsProblem ? Optional.of("") : Optional.empty())
-                .ifPresent(outcome -> problem = outcome);
+        KeysInFlight.acquire(slots, 1);
+        try {
+            new KeyReplication(link, key, scope)
+                    .run(fromSequence)
+                    .or(() -> clearsProblem ? Optional.of("") : Optional.empty())
+                    .ifPresent(outcome -> problem = outcome);
+        } finally {
+            slots.release();
+        }
     }
 
     @Override
     public Scan cursor() {
-        Scan at = scan;
         String text = problem;
-        return new Scan(
-                at.rules(),
-                at.scope(),
-                at.after(),
-                at.count(),
-                at.done(),
-                text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)),
-                trouble);
+        return scan.with(text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)), trouble);
     }
 
     @Override
     public void close() {
-
         keys.close();
         remote.close();
     }

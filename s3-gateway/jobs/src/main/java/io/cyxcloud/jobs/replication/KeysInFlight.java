@@ -3,7 +3,8 @@ package io.cyxcloud.jobs.replication;
 import io.cyxcloud.jobs.copy.ParallelKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.util.Set;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * object delays no other key. One thread submits.
  */
 final class KeysInFlight implements AutoCloseable {
-    private static final int KEYS_MAX = 16;
+    static final int KEYS_MAX = 16;
 
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore slots = new Semaphore(KEYS_MAX);
-    private final Set<String> keys = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> startsNs = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
 
     /**
@@ -29,7 +30,7 @@ final class KeysInFlight implements AutoCloseable {
      */
     void submit(String key, ParallelKeys.Step<String> step) throws IOException {
         await(1);
-        if (keys.add(key)) {
+        if (startsNs.putIfAbsent(key, System.nanoTime()) == null) {
             slots.acquireUninterruptibly();
             threads.execute(() -> {
                 try {
@@ -37,7 +38,7 @@ final class KeysInFlight implements AutoCloseable {
                 } catch (IOException | RuntimeException e) {
                     failure.set(e);
                 } finally {
-                    keys.remove(key);
+                    startsNs.remove(key);
                     slots.release();
                 }
             });
@@ -49,13 +50,17 @@ final class KeysInFlight implements AutoCloseable {
         await(KEYS_MAX);
     }
 
-    private void await(int freeSlots) throws IOException {
+    static void acquire(Semaphore slots, int count) throws InterruptedIOException {
         try {
-            slots.acquire(freeSlots);
+            slots.acquire(count);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }
+    }
+
+    private void await(int freeSlots) throws IOException {
+        acquire(slots, freeSlots);
         slots.release(freeSlots);
         Exception failed = failure.getAndSet(null);
         if (failed != null) {
@@ -63,8 +68,12 @@ final class KeysInFlight implements AutoCloseable {
         }
     }
 
+    boolean hasOlderThan(Duration age) {
+        return startsNs.values().stream().anyMatch(ns -> System.nanoTime() - ns > age.toNanos());
+    }
+
     boolean isIdle() {
-        return keys.isEmpty();
+        return startsNs.isEmpty();
     }
 
     @Override

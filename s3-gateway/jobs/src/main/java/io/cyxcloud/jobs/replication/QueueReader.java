@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
  * versions. Not thread-safe.
  */
 final class QueueReader {
-    private static final int PAGE = 100;
     private static final long PASS_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** Failures are tried again after a second, and then less often. */
@@ -23,16 +22,19 @@ final class QueueReader {
     private final Metadata metadata;
     private final BucketId bucket;
     private final int partition;
+    private final int pageVersions;
     private Bytes cursor = Bytes.EMPTY;
     private boolean retries;
     private boolean hasFailures;
     private boolean isEmpty;
     private long exceptionCount;
+    private long waitingCount;
     private long nextPassNs = System.nanoTime();
     private long retryNs = System.nanoTime();
     private long retrySeconds = 1;
 
-    QueueReader(Metadata metadata, BucketId bucket, int partition) {
+    QueueReader(Metadata metadata, BucketId bucket, int partition, int pageVersions) {
+        this.pageVersions = pageVersions;
         this.metadata = metadata;
         this.bucket = bucket;
         this.partition = partition;
@@ -48,14 +50,13 @@ final class QueueReader {
             retries = nowNs - retryNs >= 0;
         }
         UnreplicatedResponse page =
-                metadata.unreplicated(new FindUnreplicated(partition, bucket, cursor, PAGE));
+                metadata.unreplicated(
+                        new FindUnreplicated(partition, bucket, cursor, pageVersions));
         hasFailures = page.failedCount() > 0;
         exceptionCount = page.exceptionCount();
         isEmpty = page.total().objectCount() == 0;
-        cursor =
-                retries || page.failedCount() < page.total().objectCount()
-                        ? page.next()
-                        : Bytes.EMPTY;
+        waitingCount = page.total().objectCount() - page.failedCount();
+        cursor = retries || waitingCount > 0 ? page.next() : Bytes.EMPTY;
         nextPassNs = nowNs + PASS_PAUSE_NS;
         if (!hasFailures || (retries && !isWithinPass())) {
             retrySeconds = hasFailures ? Math.min(RETRY_SECONDS_MAX, 2 * retrySeconds) : 1;
@@ -78,5 +79,10 @@ final class QueueReader {
 
     long exceptionCount() {
         return exceptionCount;
+    }
+
+    /** Returns the number of queued versions that have not failed. */
+    long waitingCount() {
+        return waitingCount;
     }
 }

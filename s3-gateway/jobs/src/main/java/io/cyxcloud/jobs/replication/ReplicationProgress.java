@@ -117,7 +117,7 @@ public record ReplicationProgress(
     }
 
     /** Returns whether a job has work, or a saved failure or count that may be out of date. */
-    public static boolean needsWorker(Metadata metadata, JobRow job) {
+    static boolean needsWorker(Metadata metadata, JobRow job) {
         ReplicationProgress now = read(metadata, job);
         return now.hasWork()
                 || !job.progress().problem().isEmpty()

@@ -5,8 +5,11 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.JobWork;
 import io.cyxcloud.placement.api.row.SettingRow;
+import io.cyxcloud.placement.listing.core.Listing;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -44,6 +47,38 @@ public record ReplicationTarget(String endpoint, String bucket, boolean keepsIds
          */
         static Scan of(JobRow job) {
             return JobStore.cursor(job, Scan.class).orElse(start(Scope.DELIVERED));
+        }
+
+        /** Returns a scan of the whole bucket that includes what any of its shares has left. */
+        static Scan merge(List<Scan> shares, SettingRow rules, Trouble trouble) {
+            List<Scan> open =
+                    shares.stream()
+                            .map(one -> one.forRules(rules))
+                            .filter(one -> !one.done)
+                            .toList();
+            Scan slowest =
+                    open.stream()
+                            .min(Comparator.comparing(Scan::after, Listing::compareUtf8))
+                            .orElse(shares.getFirst());
+            return new Scan(
+                    slowest.rules,
+                    open.stream()
+                            .map(Scan::scope)
+                            .max(Comparator.naturalOrder())
+                            .orElse(slowest.scope),
+                    slowest.after,
+                    slowest.count,
+                    slowest.done,
+                    shares.stream()
+                            .map(Scan::summary)
+                            .filter(text -> !text.isEmpty())
+                            .findFirst()
+                            .orElse(""),
+                    trouble);
+        }
+
+        Scan with(String nextSummary, Trouble nextTrouble) {
+            return new Scan(rules, scope, after, count, done, nextSummary, nextTrouble);
         }
 
         /** Returns this scan, or a new one if the rules have changed. */

@@ -1,7 +1,5 @@
 package io.cyxcloud.jobs.snapshot;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
@@ -12,13 +10,12 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.Restore;
-import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.Undeletion;
-import io.cyxcloud.placement.restore.core.KeyChange;
-import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,18 +50,16 @@ public record RestorePlan(
         // A dry run stores nothing, so reloading the usage would forget its earlier batches.
         Map<BucketId, PointInTimeRestore.Quotas> planned = new ConcurrentHashMap<>();
         Supplier<PointInTimeRestore.Quotas> load = () -> quotas.startBatch(bucket)::apply;
-        PointInTimeRestore.Batches batches = (dryRun, batch) -> dryRun ? batch.apply(planned.computeIfAbsent(bucket.bucket(), _ -> load.get())) : quotas.inTurn(bucket, () -> batch.apply(load.get()));
-        return
-                deletions == null
-                        ? new PointInTimeRestore(
-                                metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
-                        : new Undeletion(
-                                metadata,
-                                bucket,
-                                deletions,
-                                startMs,
-                                origin,
-                                UUID::randomUUID,
-                                batches);
+        PointInTimeRestore.Batches batches =
+                (dryRun, batch) ->
+                        dryRun
+                                ? batch.apply(
+                                        planned.computeIfAbsent(bucket.bucket(), _ -> load.get()))
+                                : quotas.inTurn(bucket, () -> batch.apply(load.get()));
+        return deletions == null
+                ? new PointInTimeRestore(
+                        metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
+                : new Undeletion(
+                        metadata, bucket, deletions, startMs, origin, UUID::randomUUID, batches);
     }
 }

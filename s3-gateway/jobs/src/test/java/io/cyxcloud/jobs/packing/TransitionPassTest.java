@@ -222,13 +222,19 @@ class TransitionPassTest {
         setRule(null, List.of(new LifecycleTransition(name, 0, 0L, 0)));
     }
 
-    private void setRule(LifecycleRule.Expiration expiration, List<LifecycleTransition> transitions) {
+    private void setRule(
+            LifecycleRule.Expiration expiration, List<LifecycleTransition> transitions) {
         var rule =
                 new LifecycleRule(
                         "r",
                         true,
                         new LifecycleFilter(null, Map.of(), null, 1_000L),
-                        false, expiration, 0, 0, 0, transitions,
+                        false,
+                        expiration,
+                        0,
+                        0,
+                        0,
+                        transitions,
                         List.of());
         var lifecycle =
                 new Lifecycle(

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeyReplicationTest {
     private static final String FROM = "from";
     private static final String TO = "target";
-    private static final String RULES =
+    static final String RULES =
             """
             <ReplicationConfiguration><Role/><Rule><Priority>1</Priority><Status>Enabled</Status>
             <Filter/><DeleteMarkerReplication><Status>Enabled</Status></DeleteMarkerReplication>

@@ -26,7 +26,6 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import io.cyxcloud.placement.clone.Clones;
 import io.cyxcloud.placement.restore.Point;
-import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.Restore;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
@@ -120,10 +119,21 @@ class RestoreQuotaTest {
         delete("b");
         BucketRow row = metadata.bucket("b").orElseThrow();
         var quotas = QuotaEnforcer.ofOwner(metadata, QUOTA);
-        Restore restore = new RestorePlan(before, "", null, RequestOrigin.UNKNOWN, metadata.history().endsMs(), false, null).open(metadata, row, quotas);
+        Restore restore =
+                new RestorePlan(
+                                before,
+                                "",
+                                null,
+                                RequestOrigin.UNKNOWN,
+                                metadata.history().endsMs(),
+                                false,
+                                null)
+                        .open(metadata, row, quotas);
 
         assertThat(restore.changes("", "", 2).changes())
-                .map(one -> quotas.inTurn(row, () -> restore.undo(List.of(one), (_, _, _, _) -> true, true)))
+                .map(one ->
+                        quotas.inTurn(
+                                row, () -> restore.undo(List.of(one), (_, _, _, _) -> true, true)))
                 .map(steps -> steps.getFirst().outcome())
                 .containsExactly(Outcome.PLANNED, Outcome.IMPOSSIBLE);
     }

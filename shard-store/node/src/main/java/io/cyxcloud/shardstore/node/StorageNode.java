@@ -243,7 +243,7 @@ public final class StorageNode implements AutoCloseable {
         EngineHealth health = disks.health();
         EngineReport report = disks.report();
         LatencyWindow.Snapshot gatewayReads = shards.takeGatewayReads();
- LatencyWindow.Snapshot gatewayWrites = shards.takeGatewayWrites();
+        LatencyWindow.Snapshot gatewayWrites = shards.takeGatewayWrites();
         return new Heartbeat(
                 config.id(),
                 config.location(),
@@ -270,7 +270,9 @@ public final class StorageNode implements AutoCloseable {
                 gatewayReads.count(),
                 gatewayReads.p99Us(),
                 shards.takeGatewayReadBytes(),
-                report.availableBytes(), gatewayWrites.count(), gatewayWrites.p99Us());
+                report.availableBytes(),
+                gatewayWrites.count(),
+                gatewayWrites.p99Us());
     }
 
     /**

@@ -46,7 +46,9 @@ final class DuplicateNodeDetectorTest {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     @Test

@@ -393,6 +393,18 @@ final class StorageNodeTest {
     }
 
     @Test
+    void heartbeatsReportTheWritesOfGateways() throws IOException {
+        start();
+        put(1);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        eventLog.heartbeats.stream()
+                                .anyMatch(one ->
+                                        one.gatewayWriteCount() == 1
+                                                && one.gatewayWriteP99Us() > 0));
+    }
+
+    @Test
     void sendsHeartbeats() throws IOException {
         start();
         await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() >= 3);

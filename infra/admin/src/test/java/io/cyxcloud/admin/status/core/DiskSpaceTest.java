@@ -69,6 +69,8 @@ final class DiskSpaceTest {
                 0,
                 0,
                 0,
-                availableBytes, 0, 0);
+                availableBytes,
+                0,
+                0);
     }
 }

@@ -323,7 +323,9 @@ class StatusFoldsTest {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     private static RepairScheduled command(int chunk, int attempt, int... indexes) {

@@ -272,7 +272,9 @@ final class RandomUsage {
                         count,
                         1,
                         count * 100L,
-                        -1, 0, 0));
+                        -1,
+                        0,
+                        0));
     }
 
     private void shard() {

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.bucket.core;
 import io.cyxcloud.events.bucket.BucketCommand.SaveJob;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.JobChanged;
-import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.SystemBucket;
@@ -53,7 +52,7 @@ public final class JobDecider {
                 && current.secret().equals(next.secret())) {
             return Decision.reply(new BucketDone(bucket));
         }
-        if (command.id().startsWith(JobKind.PACKING.id("") + "/")) {
+        if (Objects.requireNonNull(next == null ? current : next).spec().isShare()) {
             // These jobs come and go with the load, and events are kept forever.
             return Decision.reply(new BucketDone(bucket));
         }

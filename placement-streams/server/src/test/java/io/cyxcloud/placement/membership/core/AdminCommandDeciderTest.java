@@ -107,7 +107,9 @@ class AdminCommandDeciderTest {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     private static CommandId id() {

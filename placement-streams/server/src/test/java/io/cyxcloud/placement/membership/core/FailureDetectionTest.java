@@ -66,7 +66,9 @@ class FailureDetectionTest {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     private List<DiskEvent> run(long durationMs) {

@@ -61,7 +61,9 @@ class MembershipDeciderTest {
                 0,
                 0,
                 0,
-                -1, 0, 0);
+                -1,
+                0,
+                0);
     }
 
     /** Ticks every 250 ms. Live disks send a heartbeat once per second. */
