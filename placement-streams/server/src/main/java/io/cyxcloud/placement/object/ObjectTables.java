@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForClone;
+import io.cyxcloud.events.object.ObjectCommand.ForGrowth;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
@@ -108,6 +109,7 @@ public final class ObjectTables {
                     TrimHistory _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ForGrowth _,
                     ProposeSettings _,
                     ReleaseClaims _ ->
                     ObjectState.EMPTY;
@@ -221,6 +223,7 @@ public final class ObjectTables {
                     IdleTick _,
                     AdvancePurge _,
                     ConfirmTime _,
+                    ForGrowth _,
                     ProposeSettings _,
                     TrimHistory _ ->
                     List.of();
@@ -285,7 +288,7 @@ public final class ObjectTables {
      * Returns the other deleted buckets of a family that still have history in this partition, and
      * the hidden buckets of deleted ones that do. It takes one seek for each bucket with history.
      */
-    Set<BucketId> deletedRelatives(BucketId member) {
+    Set<BucketId> deletedRelatives(BucketId member, String key) {
         Set<BucketId> found = new LinkedHashSet<>();
         for (char table : new char[] {'j', 'k', 'm'}) {
             Bytes family = ObjectKeys.ofFamily(table, member);
@@ -304,7 +307,10 @@ public final class ObjectTables {
             }
         }
         found.remove(member);
-        found.removeIf(bucket -> fence(bucket.visible()) == null || !isEmpty(bucket.visible()));
+        found.removeIf(bucket ->
+                fence(bucket.visible()) == null
+                        || !isEmpty(bucket.visible())
+                        || clones.inherited(bucket.visible(), key) != null);
         return found;
     }
 
@@ -380,8 +386,7 @@ public final class ObjectTables {
     }
 
     private boolean isEmpty(BucketId bucket) {
-        return sizes.current(bucket).objectCount() == 0
-                && !clones.hasSnapshots(bucket)
+        return !clones.hasSnapshots(bucket)
                 && rows.isEmpty(ObjectKeys.ofBucket('o', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('v', bucket))
                 && rows.isEmpty(ObjectKeys.ofBucket('u', bucket));

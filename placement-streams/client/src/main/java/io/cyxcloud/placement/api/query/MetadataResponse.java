@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.object.MovedRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CopyLease;
@@ -15,6 +16,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.row.AnnotationRow;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.DeletedBucket;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.PurgeRow;
@@ -427,4 +429,35 @@ public sealed interface MetadataResponse {
             versions = List.copyOf(versions);
         }
     }
+
+    /** The keys that a partition owns. */
+    record LayoutResponse(LayoutRow layout) implements MetadataResponse {}
+
+    /**
+     * One page of the rows that a parent's children adopt, read atomically with its layout.
+     *
+     * @param copied the rows for every child; repeating a large one could overflow the response
+     * @param moved the other rows of each child; none unless it is copying or sealed
+     * @param isLast whether nothing followed {@code upTo}
+     */
+    record MovingRowsResponse(
+            LayoutRow layout,
+            List<MovedRow> copied,
+            List<ChildRows> moved,
+            Bytes upTo,
+            boolean isLast)
+            implements MetadataResponse {
+        public MovingRowsResponse {
+            copied = List.copyOf(copied);
+            moved = List.copyOf(moved);
+        }
+
+        /** Returns all rows of each child. */
+        public List<ChildRows> children() {
+            return moved.stream().map(child -> child.plus(copied)).toList();
+        }
+    }
+
+    /** The query names a key that another partition owns under this partition count. */
+    record WrongPartitionResponse(int partitionCount) implements MetadataResponse {}
 }
