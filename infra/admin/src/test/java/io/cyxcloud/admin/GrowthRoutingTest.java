@@ -1,6 +1,6 @@
 package io.cyxcloud.admin;
 
-import static io.cyxcloud.admin.GrowingPlacement.id;
+import static io.cyxcloud.testkit.metadata.GrowingPlacement.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -42,6 +42,7 @@ import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.testkit.metadata.GrowingPlacement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -29,10 +29,11 @@ import io.cyxcloud.jobs.replication.ReplicationTarget.Scan;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.placement.api.Metadata;
+import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.request.ReadThrough;
-import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import io.cyxcloud.testkit.metadata.GrowingPlacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,8 @@ class ReplicationJobTest {
     private static final int PAGE_VERSIONS = 10;
     private static final List<String> KEYS = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();
 
-    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final GrowingPlacement growth = new GrowingPlacement();
+    private final Metadata metadata = new RoutedMetadata(growth, growth, GrowingPlacement.DEADLINE);
     private final JobStore store = new JobStore(metadata);
     private final JobEngine first = engine("first");
     private final JobEngine second = engine("second");
@@ -150,6 +152,20 @@ class ReplicationJobTest {
         pollUntil(() -> !progress().hasWork());
         assertReplicated();
         assertThat(shares()).isEmpty();
+    }
+
+    @Test
+    void runningSharesFollowTheirKeysToNewPartitions() throws IOException {
+        store.update(ID + "/1", job -> job.withLease(job.lease().next("silent")));
+        pollUntil(() -> Scan.of(shares().getFirst()).done());
+        putAll("3");
+        growth.begin(GrowingPlacement.STEP_COUNT, 0);
+        putAll("4");
+        store.update(ID + "/1", job -> job.withLease(job.lease().released()));
+
+        pollUntil(() -> !progress().hasWork());
+        assertThat(metadata.objectPartitions()).isEqualTo(4);
+        assertReplicated();
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.cyxcloud.admin;
+package io.cyxcloud.testkit.metadata;
 
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.GrowthStep;
@@ -16,7 +16,6 @@ import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.MovingRowsResponse;
-import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -28,11 +27,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Grows from two partitions to four between a client's requests. Kafka's new count stays hidden
  * from that client. Thread-safe.
  */
-final class GrowingPlacement implements MetadataRoute, CommandLog {
-    static final Duration DEADLINE = Duration.ofMinutes(2);
-    static final int STEP_COUNT = 7;
+public final class GrowingPlacement implements MetadataRoute, CommandLog {
+    public static final Duration DEADLINE = Duration.ofMinutes(2);
+    public static final int STEP_COUNT = 7;
 
-    final InMemoryPlacement placement =
+    public final InMemoryPlacement placement =
             new InMemoryPlacement(new AtomicLong(System.currentTimeMillis())::incrementAndGet);
     private final Iterator<Runnable> steps =
             List.<Runnable>of(
@@ -51,7 +50,7 @@ final class GrowingPlacement implements MetadataRoute, CommandLog {
     private int requestsLeft = Integer.MAX_VALUE;
 
     /** Takes some steps now, and the others after a number of requests. */
-    synchronized void begin(int stepCount, int requestCount) {
+    public synchronized void begin(int stepCount, int requestCount) {
         placement.addPartitions(4);
         advance(GrowthStep.BEGIN, 0, 1);
         advance(GrowthStep.CLEAR, 2, 3);
@@ -61,7 +60,7 @@ final class GrowingPlacement implements MetadataRoute, CommandLog {
         requestsLeft = requestCount;
     }
 
-    synchronized void finish() {
+    public synchronized void finish() {
         steps.forEachRemaining(Runnable::run);
     }
 
@@ -86,7 +85,7 @@ final class GrowingPlacement implements MetadataRoute, CommandLog {
     @Override
     public void close() {}
 
-    static CommandId id() {
+    public static CommandId id() {
         return new CommandId(UUID.randomUUID());
     }
 
