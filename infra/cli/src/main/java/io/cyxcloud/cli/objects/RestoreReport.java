@@ -80,8 +80,8 @@ final class RestoreReport {
 
     /** The job counts a page after it has printed it, so its count can be behind the lines. */
     void keysScanned(long doneCount) {
-        long changeCount = counts.values().stream().mapToLong(Long::longValue).sum();
-        long keyCount = Math.max(doneCount, changeCount);
+        long changeCount = count(Outcome.MADE) + count(Outcome.PLANNED);
+        long keyCount = Math.max(doneCount, stepCount());
         if (keyCount > 0 && nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
             err.printf(Locale.ROOT, "%,d keys scanned, %,d changes%n", keyCount, changeCount);
@@ -90,10 +90,7 @@ final class RestoreReport {
     }
 
     void printSummary(HistoryApi.RestoreResult result) {
-        long unlisted =
-                result.changed()
-                        + result.skipped()
-                        - counts.values().stream().mapToLong(Long::longValue).sum();
+        long unlisted = result.changed() + result.skipped() - stepCount();
         if (unlisted > 0) {
             err.printf(
                     Locale.ROOT,
@@ -125,6 +122,10 @@ final class RestoreReport {
                     count(Outcome.IMPOSSIBLE));
         }
         out.flush();
+    }
+
+    private long stepCount() {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private long count(Outcome outcome) {

@@ -289,13 +289,13 @@ public record CyxConfig(
                     int inFlightMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
-                                    + " throttle allows when gateway reads slow down; 100: never"
+                                    + " throttle allows when gateway requests slow down; 100: never"
                                     + " throttle")
                     @Default("12")
                     @Range(min = 1, max = 100)
                     int throttleFloorPercent,
             @Doc(
-                            "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as gateway reads allow, and at least 10GB")
+                            "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as requests allow, and at least 10GB")
                     @Default("0")
                     ByteSize rebalanceBytesPerHour,
             @Doc(

@@ -135,6 +135,7 @@ final class PlacementRole {
                         name,
                         config.machine().metadataDir(),
                         ResourceBudget.ofProcess().metadataCacheBytes(config.metadata()),
+                        ResourceBudget.ofProcess().cores(),
                         config.log().retention(),
                         endpoint,
                         config.net().listenAddress(),

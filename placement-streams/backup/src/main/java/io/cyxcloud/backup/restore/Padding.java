@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.restore;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,7 +77,7 @@ final class Padding {
         int count =
                 Math.min(
                         longestFirst.size(),
-                        Math.min(PRODUCERS_MAX, Runtime.getRuntime().availableProcessors()));
+                        Math.min(PRODUCERS_MAX, ResourceBudget.ofProcess().cores()));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             CompletionService<Boolean> workers = new ExecutorCompletionService<>(threads);

@@ -8,6 +8,7 @@ import io.cyxcloud.jobs.engine.BuiltInJob.Outcome;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +50,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                         Math.clamp(
                                 budgetBytes / config.packBytesMax() / PACKS_PER_PASS,
                                 1,
-                                2 * Runtime.getRuntime().availableProcessors()),
+                                2 * ResourceBudget.ofProcess().cores()),
                         true);
         return id -> {
             if (!id.startsWith(PartitionJobs.ID_PREFIX)) {

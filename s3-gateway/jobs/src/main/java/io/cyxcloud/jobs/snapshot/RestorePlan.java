@@ -10,13 +10,12 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.PointInTimeRestore;
 import io.cyxcloud.placement.restore.Restore;
-import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.Undeletion;
-import io.cyxcloud.placement.restore.core.KeyChange;
-import io.cyxcloud.placement.restore.core.ListingDiff;
 import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,32 +47,19 @@ public record RestorePlan(
 
     /** Prepares the restore, and throws as its constructor does. */
     public Restore open(Metadata metadata, BucketRow bucket, QuotaEnforcer quotas) {
-        Supplier<PointInTimeRestore.Quotas> batches = () -> quotas.startBatch(bucket)::apply;
-        Restore restore =
-                deletions == null
-                        ? new PointInTimeRestore(
-                                metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
-                        : new Undeletion(
-                                metadata,
-                                bucket,
-                                deletions,
-                                startMs,
-                                origin,
-                                UUID::randomUUID,
-                                batches);
-        return new Restore() {
-            @Override
-            public ListingDiff changes(String prefix, String after, int changesMax) {
-                return restore.changes(prefix, after, changesMax);
-            }
-
-            @Override
-            public List<RestoreStep> undo(
-                    List<KeyChange> changes, PointInTimeRestore.Guard guard, boolean dryRun) {
-                return dryRun
-                        ? restore.undo(changes, guard, true)
-                        : quotas.inTurn(bucket, () -> restore.undo(changes, guard, false));
-            }
-        };
+        // A dry run stores nothing, so reloading the usage would forget its earlier batches.
+        Map<BucketId, PointInTimeRestore.Quotas> planned = new ConcurrentHashMap<>();
+        Supplier<PointInTimeRestore.Quotas> load = () -> quotas.startBatch(bucket)::apply;
+        PointInTimeRestore.Batches batches =
+                (dryRun, batch) ->
+                        dryRun
+                                ? batch.apply(
+                                        planned.computeIfAbsent(bucket.bucket(), _ -> load.get()))
+                                : quotas.inTurn(bucket, () -> batch.apply(load.get()));
+        return deletions == null
+                ? new PointInTimeRestore(
+                        metadata, bucket, to, startMs, origin, UUID::randomUUID, batches)
+                : new Undeletion(
+                        metadata, bucket, deletions, startMs, origin, UUID::randomUUID, batches);
     }
 }
