@@ -86,10 +86,7 @@ public final class StateCounts implements AutoCloseable {
      *     respond within the deadline
      */
     public StoredSize objects(int partitionCount) {
-        return queryAllPartitions(partitionCount, FindObjectCounts::new, StoredSizeResponse.class)
-                .stream()
-                .map(StoredSizeResponse::size)
-                .reduce(StoredSize.NONE, StoredSize::plus);
+        return sum(partitionCount, FindObjectCounts::new, StoredSizeResponse.class, StoredSizeResponse::size);
     }
 
     /**
@@ -100,7 +97,7 @@ public final class StateCounts implements AutoCloseable {
                 partitionCount,
                 partition -> new FindBacklog(table, partition),
                 StoredSizeResponse.class,
-                StoredSizeResponse::size);
+StoredSizeResponse::size).objectCount();
     }
 
     /** Returns the number of versions that await replication. Fails as {@link #objects} does. */
@@ -109,18 +106,17 @@ public final class StateCounts implements AutoCloseable {
                 partitionCount,
                 partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
                 UnreplicatedResponse.class,
-                UnreplicatedResponse::total);
+                UnreplicatedResponse::total).objectCount();
     }
 
-    private <A extends MetadataResponse> long sum(
+    private <A extends MetadataResponse> StoredSize sum(
             int partitionCount,
             IntFunction<MetadataQuery> query,
             Class<A> type,
             Function<A, StoredSize> size) {
         return queryAllPartitions(partitionCount, query, type).stream()
                 .map(size)
-                .mapToLong(StoredSize::objectCount)
-                .sum();
+                .reduce(StoredSize.NONE, StoredSize::plus);
     }
 
     /**

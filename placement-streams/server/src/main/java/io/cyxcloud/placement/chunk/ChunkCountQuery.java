@@ -64,7 +64,7 @@ final class ChunkCountQuery {
         });
         boolean isRecounting = budget <= 0;
         if (budget > 0 && tally.counts().stream().anyMatch(ChunkCount::isDegraded)) {
-            tables.peekDue(Math.max(1, logMs), budget).forEach(this::collect);
+            tables.due(Math.max(1, logMs), budget).forEach(this::collect);
         }
         inFlight.forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
 

@@ -44,18 +44,13 @@ final class ChunkTables implements ChunkState {
     private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
     private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
 
+    private static final Bytes DUE = StoreKeys.table('q');
     private static final List<CompactionReason> REASONS = List.of(CompactionReason.values());
 
     private final Rows rows;
     private final BiConsumer<ChunkId, ChunkRow> onWrite;
     private ChunkLevels levels = new ChunkLevels(List.of());
     private UnavailableDisks unavailable = UnavailableDisks.NONE;
-
-    /**
-     * A lower bound on all due times. Scans start here to avoid skipping the same deleted entries
-     * repeatedly.
-     */
-    private long dueFromMs;
 
     private final DueCounter dueCounter;
     private long droppedCount;
@@ -99,7 +94,8 @@ final class ChunkTables implements ChunkState {
         if (row == null) {
             return;
         }
-        ChunkRow before = chunk(chunk);
+        // A change of the stream may have changed the level.
+        ChunkRow before = stream == null && decision.before() != null ? decision.before() : chunk(chunk);
         // The level remembers the commit, which saves a read of the stream for each shard event.
         boolean isCommitted =
                 (before != null && ChunkLevels.isUnconfirmed(before))
@@ -171,7 +167,6 @@ final class ChunkTables implements ChunkState {
                 Bytes key = ChunkKeys.due(dueAfter, stream);
                 rows.mark(key);
                 dueCounter.onChanged(key, 1);
-                dueFromMs = Math.min(dueFromMs, dueAfter);
             }
         }
         List<DiskId> disksBefore = before == null ? List.of() : before.disks();
@@ -253,46 +248,23 @@ final class ChunkTables implements ChunkState {
      * Returns false if {@link #due} is known to find nothing, or if {@code nowMs} is 0 (unknown).
      */
     boolean mayHaveDue(long nowMs) {
-        return nowMs > 0 && dueFromMs <= nowMs;
+        return nowMs > 0 && rows.lastHead(DUE).compareTo(ChunkKeys.dueBefore(nowMs + 1)) < 0;
     }
 
     /** Returns whether a stream is due at {@code nowMs}. */
     boolean hasDue(long nowMs) {
-        return mayHaveDue(nowMs) && !peekDue(nowMs, 1).isEmpty();
-    }
-
-    /** Like {@link #due}, but changes nothing. */
-    List<StreamId> peekDue(long nowMs, int countMax) {
-        return rows.list(
-                ChunkKeys.dueBefore(dueFromMs),
-                ChunkKeys.dueBefore(nowMs + 1),
-                countMax,
-                (key, _) -> ChunkKeys.dueStream(key));
+        return mayHaveDue(nowMs) && !due(nowMs, 1).isEmpty();
     }
 
     /** Returns the streams that are due at {@code nowMs}, most overdue first. */
     List<StreamId> due(long nowMs, int countMax) {
-        List<StreamId> due = new ArrayList<>();
-        rows.scan(
-                rows.head(StoreKeys.table('q')), // A trim gives many streams one due time.
-                ChunkKeys.dueBefore(nowMs + 1),
-                (key, _) -> {
-                    if (due.isEmpty()) {
-                        dueFromMs = ChunkKeys.dueMs(key);
-                    }
-                    due.add(ChunkKeys.dueStream(key));
-                    return due.size() < countMax;
-                });
-        if (due.isEmpty()) {
-            dueFromMs = Math.max(dueFromMs, nowMs + 1);
-        }
-        return due;
+        return rows.list(rows.head(DUE), ChunkKeys.dueBefore(nowMs + 1), countMax, (key, _) -> ChunkKeys.dueStream(key));
     }
 
     /** Returns the last key of the due index before {@code end}, or null if there is none. */
     @Nullable Bytes lastDueBefore(Bytes end) {
         List<Bytes> last = new ArrayList<>();
-        rows.scanBackward(ChunkKeys.dueBefore(dueFromMs), end, (key, _) -> !last.add(key));
+        rows.scanBackward(rows.lastHead(DUE), end, (key, _) -> !last.add(key));
         return last.isEmpty() ? null : last.getFirst();
     }
 

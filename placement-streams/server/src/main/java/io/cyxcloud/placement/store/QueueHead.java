@@ -5,7 +5,7 @@ import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Remembers where the live rows of a key range begin. RocksDB keeps deleted rows until a
- * compaction, so a scan from the start of a queue would pass all that it ever held. Thread-safe.
+ * compaction, so a scan from the start of a queue would pass all that it ever held. {@link SlowGaps} would answer that with one compaction after another. Thread-safe.
  */
 final class QueueHead {
     private final Object searching = new Object();
@@ -19,6 +19,10 @@ final class QueueHead {
         this.end = StoreKeys.after(prefix);
         this.head = prefix;
         this.written = end;
+    }
+
+    synchronized Bytes last() {
+        return head;
     }
 
     /** Notes a row that is now in the store. Keys beyond the range have no effect. */

@@ -141,6 +141,12 @@ public final class Rows {
                         list(from, end, 1, (key, _) -> key).stream().findAny().orElse(end));
     }
 
+    /** Returns a key at or before the {@link #head}, without reading the store. */
+    public Bytes lastHead(Bytes prefix) {
+        QueueHead queue = queues.get(prefix);
+        return queue == null ? prefix : queue.last();
+    }
+
     public boolean isEmpty(Bytes prefix) {
         boolean[] empty = {true};
         scan(

@@ -124,7 +124,7 @@ public record ChunkDecider(
                 ChunkHealthEvaluator.surplusCopies(row, unavailable),
                 row.holders().stream()
                         .filter(holder -> holder.retired() && unavailable.isStable(holder.disk()))
-                        .toList());
+                        .toList(), row);
     }
 
     private StreamRow streamAfter(
@@ -147,10 +147,10 @@ public record ChunkDecider(
         ChunkTransition transition = ChunkTransition.of(chunk, before, after, unavailable);
         ChunkRow row = transition.row();
         if (row.equals(before)) {
-            return new ChunkDecision(chunk, null, stream, List.of(), List.of(), deletions);
+            return new ChunkDecision(chunk, null, stream, List.of(), List.of(), deletions, before);
         }
         List<ShardHolder> surplus = ChunkHealthEvaluator.surplusCopies(row, unavailable);
-        return new ChunkDecision(chunk, row, stream, transition.events(), surplus, deletions);
+        return new ChunkDecision(chunk, row, stream, transition.events(), surplus, deletions, before);
     }
 
     /** Returns whether an event for an unknown chunk requires creating a row. */

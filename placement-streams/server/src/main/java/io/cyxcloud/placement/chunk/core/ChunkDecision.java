@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     which orders it with the disks' own events and protects a shard's last copy. Until then the
  *     event may be emitted again, which is harmless.
  * @param deletions copies that their disks must delete
+ * @param before the row that was decided on, to save reading it again; null if it is not given
  */
 public record ChunkDecision(
         ChunkId chunk,
@@ -24,7 +25,7 @@ public record ChunkDecision(
         @Nullable StreamChange stream,
         List<ChunkEvent> events,
         List<ShardHolder> surplus,
-        List<ShardHolder> deletions) {
+        List<ShardHolder> deletions, @Nullable ChunkRow before) {
     /**
      * A change to a stream's row.
      *
@@ -40,6 +41,6 @@ public record ChunkDecision(
 
     /** Returns a decision that involves neither the stream nor any copy. */
     public static ChunkDecision of(ChunkId chunk, @Nullable ChunkRow row, List<ChunkEvent> events) {
-        return new ChunkDecision(chunk, row, null, events, List.of(), List.of());
+        return new ChunkDecision(chunk, row, null, events, List.of(), List.of(), null);
     }
 }

@@ -55,7 +55,7 @@ public final class GenerationDecider {
         }
         var change = new StreamChange(before, StreamFold.withNextDueTime(after, limits));
         decisions.add(
-                new ChunkDecision(event.chunk(), null, change, List.of(), List.of(), List.of()));
+                new ChunkDecision(event.chunk(), null, change, List.of(), List.of(), List.of(), null));
         return decisions;
     }
 
@@ -85,7 +85,7 @@ public final class GenerationDecider {
             if (old.isObsolete(id.generation())) {
                 decisions.add(
                         new ChunkDecision(
-                                id, null, null, List.of(), List.of(), chunk.row().holders()));
+                                id, null, null, List.of(), List.of(), chunk.row().holders(), null));
             }
         }
         int roundCount = old.deleteRoundCount();
