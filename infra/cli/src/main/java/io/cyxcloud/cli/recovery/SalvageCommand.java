@@ -116,7 +116,8 @@ public final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
-        try (Salvage salvage = new Salvage(directories, keys(), customerKeys(), err::println)) {
+        List<Path> disks = OfflineDisks.findDisks(directories, err::println);
+        try (Salvage salvage = new Salvage(disks, keys(keyFile(disks)), customerKeys(), err::println)) {
             SalvageReport report = run(salvage);
             Terminal.print(spec, json ? EventJson.render(report) : text(report));
             if (report.unidentifiedCount() > 0) {
@@ -143,15 +144,12 @@ public final class SalvageCommand implements Callable<Integer> {
         }
     }
 
-    private Path keyFile() throws IOException {
+    private Path keyFile(List<Path> disks) {
         if (givenKeyFile != null) {
             return givenKeyFile;
         }
         List<Path> roots = new ArrayList<>(directories);
-        for (Path directory : directories) {
-            OfflineDisks.findDisks(directory, _ -> {})
-                    .forEach(shards -> roots.add(shards.resolve("../..").normalize()));
-        }
+        disks.forEach(shards -> roots.add(shards.resolve("../..").normalize()));
         return roots.stream()
                 .flatMap(directory -> Disk.in(directory).stream())
                 .map(Disk::keyFile)
@@ -159,8 +157,7 @@ public final class SalvageCommand implements Callable<Integer> {
                 .orElse(Path.of("data/keys/master.key"));
     }
 
-    private KeyRing keys() throws IOException {
-        Path keyFile = keyFile();
+    private KeyRing keys(Path keyFile) throws IOException {
         if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
             throw new OperatorException(
                     keyFile + " does not exist: expected the cluster's key file");

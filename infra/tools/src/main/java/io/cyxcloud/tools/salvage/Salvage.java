@@ -78,7 +78,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     /**
-     * Opens all disks under the given directories.
+     * Opens the directories that {@link OfflineDisks#findDisks} has returned.
      *
      * @param customerKeys the keys to try for SSE-C objects
      * @param progress receives progress lines
@@ -89,7 +89,7 @@ public final class Salvage implements AutoCloseable {
             List<ClientKey> customerKeys,
             Consumer<String> progress)
             throws IOException {
-        this.disks = OfflineDisks.open(directories, progress);
+        this.disks = OfflineDisks.openFound(directories, false, progress);
         this.backup = DiskFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;

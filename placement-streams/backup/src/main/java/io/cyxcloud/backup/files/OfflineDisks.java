@@ -87,29 +87,41 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     public static OfflineDisks open(
             List<Path> directories, boolean isReadOnly, Consumer<String> progress)
             throws IOException {
+        return openFound(findDisks(directories, progress), isReadOnly, progress);
+    }
+
+    /** Like {@link #open}, for the result of {@link #findDisks}. */
+    public static OfflineDisks openFound(List<Path> found, boolean isReadOnly, Consumer<String> progress) {
         OfflineDisks disks = new OfflineDisks();
         try {
-            for (Path directory : directories) {
-                for (Path disk : findDisks(directory, progress)) {
-                    disks.add(disk, isReadOnly, progress);
-                }
-            }
+            found.forEach(disk -> disks.add(disk, isReadOnly, progress));
             if (disks.disks.isEmpty()) {
-                throw new OperatorException("no shard directory found in " + directories);
+                throw new OperatorException("no shard directory can be opened: " + found);
             }
             return disks;
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             disks.close();
             throw e;
         }
     }
 
     /**
-     * Finds the disk directories under a directory, at any depth. Unreadable directories are
-     * reported.
+     * Finds the disk directories at any depth. Unreadable directories are reported.
+     *
+     * @throws OperatorException if there is none
      */
-    public static List<Path> findDisks(Path directory, Consumer<String> progress)
-            throws IOException {
+    public static List<Path> findDisks(List<Path> directories, Consumer<String> progress) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path directory : directories) {
+            found.addAll(search(directory, progress));
+        }
+        if (found.isEmpty()) {
+            throw new OperatorException("no shard directory found in " + directories);
+        }
+        return found;
+    }
+
+    private static List<Path> search(Path directory, Consumer<String> progress) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new OperatorException(directory + " is not a directory");
         }

@@ -19,7 +19,7 @@ class DiskSearchTest {
         Files.createDirectories(deep.resolve("segments"));
         Files.createSymbolicLink(root.resolve("link"), near);
         List<Path> found = new ArrayList<>();
-        for (Path disk : OfflineDisks.findDisks(root, _ -> {})) {
+        for (Path disk : OfflineDisks.findDisks(List.of(root), _ -> {})) {
             found.add(disk.toRealPath());
         }
         assertThat(found).containsExactlyInAnyOrder(near.toRealPath(), deep.toRealPath());
