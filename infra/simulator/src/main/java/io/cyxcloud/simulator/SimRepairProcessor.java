@@ -1,5 +1,6 @@
 package io.cyxcloud.simulator;
 
+import io.cyxcloud.repair.core.RepairDecider;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -32,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimRepairProcessor {
     private static final long TICK_MS = 250;
-    private static final int CHECKS_PER_TICK_MAX = 500;
-    private static final int CHECKS_PER_END_MAX = 20;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SimContext world;
@@ -41,6 +40,10 @@ final class SimRepairProcessor {
     private final BiConsumer<Integer, RepairScheduled> commands;
     private final Map<Urgency, DueQueue> due = new EnumMap<>(Urgency.class);
     private final Map<Integer, RepairScheduled> inFlight = new TreeMap<>();
+
+    /** When a chunk last had its turn but kept its place. */
+    private final Map<Urgency, Long> triedMs = new EnumMap<>(Urgency.class);
+
     private RepairLoad load;
     private TaskRepairLoad share;
     private RepairCluster cluster = RepairCluster.over(ClusterMap.EMPTY);
@@ -89,7 +92,7 @@ final class SimRepairProcessor {
 
     private void beginNext() {
         if (hasEnded) {
-            begin(world.nowMs(), CHECKS_PER_END_MAX);
+            begin(world.nowMs(), RepairDecider.DECISIONS_PER_COMPLETION_MAX);
         }
     }
 
@@ -169,7 +172,7 @@ final class SimRepairProcessor {
             cluster = world.rules().cluster(now);
         }
         endOverdue(nowMs);
-        begin(nowMs, CHECKS_PER_TICK_MAX);
+        begin(nowMs, RepairDecider.DECISIONS_PER_TICK_MAX);
     }
 
     private void begin(long nowMs, int checksMax) {
@@ -206,7 +209,7 @@ final class SimRepairProcessor {
     private boolean dispatch(Urgency urgency, long nowMs, int checksMax) {
         List<Integer> chunks = take(urgency, nowMs, checksMax);
         for (int i = 0; i < chunks.size(); i++) {
-            if (dispatch(chunks.get(i), urgency, nowMs)) {
+            if (dispatch(chunks.get(i), i, urgency, nowMs)) {
                 for (int chunk : chunks.subList(i, chunks.size())) {
                     RepairRow row = world.rows().repair(chunk);
                     if (row != null && isIndexed(row)) {
@@ -239,7 +242,7 @@ final class SimRepairProcessor {
         return row != null && isIndexed(row) && row.dueMs() == dueMs && urgency(row) == urgency;
     }
 
-    private boolean dispatch(int chunk, Urgency urgency, long nowMs) {
+    private boolean dispatch(int chunk, int position, Urgency urgency, long nowMs) {
         RepairRow row = world.rows().repair(chunk);
         if (row == null) {
             return false;
@@ -261,7 +264,10 @@ final class SimRepairProcessor {
                 if (why == IdleReason.BUDGET) {
                     return true;
                 }
-                transition(chunk, row, row.withDue(untilMs));
+                if (RepairDecider.keepsPlace(why, position)) {
+ queue(urgency).add(row.dueMs(), chunk);
+ triedMs.put(urgency, nowMs);
+ } else { transition(chunk, row, row.withDue(untilMs)); }
             }
             case Idle _ -> transition(chunk, row, row.withDue(0));
         }
@@ -284,7 +290,8 @@ final class SimRepairProcessor {
             if (urgency.rank() < than.rank()
                     && !queue.isEmpty()
                     && isCurrent(queue.chunk(), queue.dueMs(), urgency)) {
-                longestMs = Math.max(longestMs, nowMs - queue.dueMs());
+                long sinceMs = Math.max(queue.dueMs(), triedMs.getOrDefault(urgency, 0L));
+longestMs = Math.max(longestMs, nowMs - sinceMs);
             }
         }
         return longestMs;

@@ -21,6 +21,12 @@ import java.util.List;
  * <p>Released and fully redundant chunks have no row and are never passed in.
  */
 public final class RepairDecider {
+    /** Limit per urgency. A decision takes about 20 us. */
+    public static final int DECISIONS_PER_TICK_MAX = 500;
+
+    /** One repair replaces the one that ended, but some candidates have to wait for a disk. */
+    public static final int DECISIONS_PER_COMPLETION_MAX = 20;
+
     /** Retry delay when all target disks are busy. Some repairs will have ended by then. */
     private static final long BUSY_RETRY_MS = 1_000;
 
@@ -91,6 +97,16 @@ public final class RepairDecider {
                         row.attempts() + 1,
                         nowMs,
                         nowMs + limits.leaseMs()));
+    }
+
+    /**
+     * Returns whether a waiting chunk stays due. The first ones do while their targets are busy, so
+     * that each starts as soon as a repair ends. Postponing the others uncovers work for other disks.
+     *
+     * @param position the chunk's index among the due chunks of its urgency
+     */
+    public static boolean keepsPlace(IdleReason reason, int position) {
+        return reason == IdleReason.DISK_BUDGET && position < DECISIONS_PER_TICK_MAX / 2;
     }
 
     private static String reason(RepairRow row, RepairCluster cluster) {

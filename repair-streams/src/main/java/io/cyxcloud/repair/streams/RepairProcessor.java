@@ -49,18 +49,6 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.strict(RepairCommand.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** Limit per urgency. A decision takes about 20 us. */
-    private static final int DECISIONS_PER_TICK_MAX = 500;
-
-    /** One repair replaces the one that ended, but some candidates have to wait for a disk. */
-    private static final int DECISIONS_PER_COMPLETION_MAX = 20;
-
-    /**
-     * This many due chunks keep their place while their targets are busy, so that each starts as
-     * soon as a repair ends. Those behind them are postponed, which uncovers work for other disks.
-     */
-    private static final int QUEUED_FOR_DISKS_MAX = DECISIONS_PER_TICK_MAX / 2;
-
     private static final long COMMIT_DELAY_MS = 100;
 
     private final RepairLimits limits;
@@ -129,7 +117,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
             read(repairEvents, record, at).ifPresent(event -> fold(event, nowMs));
         }
         if (budgetFreed) {
-            scheduleDue(nowMs, DECISIONS_PER_COMPLETION_MAX);
+            scheduleDue(nowMs, RepairDecider.DECISIONS_PER_COMPLETION_MAX);
             commitIfDue(nowMs);
         }
     }
@@ -201,11 +189,11 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
             wakeFrom =
                     table.forEach(
                             wakeFrom,
-                            DECISIONS_PER_TICK_MAX,
+                            RepairDecider.DECISIONS_PER_TICK_MAX,
                             (chunk, row) -> wake(chunk, row, nowMs));
         }
         expireLeases(nowMs); // first, because expired commands may hold the whole budget
-        scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
+        scheduleDue(nowMs, RepairDecider.DECISIONS_PER_TICK_MAX);
         commitIfDue(nowMs);
         return table.hasRows();
     }
@@ -222,7 +210,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         for (Urgency urgency : Urgency.values()) {
             int position = 0;
             for (ChunkId chunk : table.due(urgency, nowMs, decisionsMax)) {
-                if (decideAndApply(chunk, position++ < QUEUED_FOR_DISKS_MAX, nowMs)) {
+                if (decideAndApply(chunk, position++, nowMs)) {
                     synchronized (load) {
                         taskLoad.setBlocked(urgency);
                     }
@@ -258,7 +246,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /**
      * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
      */
-    private boolean decideAndApply(ChunkId chunk, boolean keepsPlace, long nowMs) {
+    private boolean decideAndApply(ChunkId chunk, int position, long nowMs) {
         RepairRow row = table.find(chunk);
         if (row == null) {
             return false;
@@ -279,7 +267,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
                 if (reason == IdleReason.BUDGET) {
                     return true; // the chunk stays due and keeps its position in the queue
                 }
-                if (reason != IdleReason.DISK_BUDGET || !keepsPlace) {
+                if (!RepairDecider.keepsPlace(reason, position)) {
                     updateRow(chunk, row, row.withDue(untilMs));
                 }
             }
