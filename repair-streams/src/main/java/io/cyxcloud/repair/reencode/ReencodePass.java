@@ -1,5 +1,6 @@
 package io.cyxcloud.repair.reencode;
 
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
@@ -67,8 +68,11 @@ final class ReencodePass {
      */
     Outcome run() throws InterruptedException, InterruptedIOException {
         List<ChunkCount> counts = new ArrayList<>();
+boolean isRecounting = false;
         for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
-            counts.addAll(metadata.chunkCounts(partition));
+            ChunkCountsResponse counted = metadata.chunkCounts(partition);
+counts.addAll(counted.counts());
+isRecounting |= counted.recounting();
         }
         ClusterMap map = sources.map().get();
         List<StoredSchemes.Entry> outdated = StoredSchemes.of(map, counts).outdated();
@@ -89,7 +93,7 @@ final class ReencodePass {
         if (tightDisk != null) {
             LOG.warn("re-encoding is waiting for free space on {}", tightDisk);
         }
-        if (outdated.isEmpty()) {
+        if (outdated.isEmpty() && !isRecounting) {
             return Outcome.NOTHING_LEFT;
         }
         return streamCount > 0 ? Outcome.PROGRESS : Outcome.BLOCKED;

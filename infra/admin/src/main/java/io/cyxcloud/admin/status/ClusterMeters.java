@@ -54,7 +54,7 @@ public final class ClusterMeters {
                 group,
                 Metric.CLUSTER_REENCODE_PENDING_BYTES,
                 status ->
-                        status.redundancy() == null
+                        status.redundancy() == null || status.redundancy().recounting()
                                 ? Double.NaN
                                 : (double) status.storedSchemes().bytesLeft());
         gauge(group, Metric.CLUSTER_REPAIRS, status -> status.repairs().size());
@@ -138,7 +138,7 @@ public final class ClusterMeters {
             for (ChunkCount level : one.levels()) {
                 Tags tags =
                         Metric.CLUSTER_CHUNKS.tags(
-                                level.storageClass(), level.availableCount(), state(level));
+                                level.storageClass(), level.availableCount(), state(level, redundancy.recounting()));
                 counts.merge(tags, level.chunkCount(), Long::sum);
             }
         }
@@ -147,7 +147,8 @@ public final class ClusterMeters {
                 .toList();
     }
 
-    private static String state(ChunkCount level) {
+    static String state(ChunkCount level, boolean isRecounting) {
+if (isRecounting && !level.isDegraded()) { return "unknown"; }
         if (level.availableCount() == level.shardCount()) {
             return "healthy";
         }

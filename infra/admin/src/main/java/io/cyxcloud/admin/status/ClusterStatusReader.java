@@ -119,7 +119,12 @@ public final class ClusterStatusReader implements AutoCloseable {
                         HealthVerdict.HEALTHY);
     }
 
-    private record Count(List<ChunkCount> chunks, boolean recounting, long atMs, long epoch) {}
+    private record Count(List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
+ /** A disk may have gone down since the count began. */
+ boolean isBehind(ClusterMap now) {
+   return recounting || now.disks().stream().filter(disk -> !disk.health().shardsAvailable()).flatMap(disk -> layout.disk(disk.id()).stream()).anyMatch(counted -> counted.health().shardsAvailable());
+ }
+}
 
     private final CyxConfig config;
     private final KafkaAccess kafka;
@@ -296,7 +301,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 nowMs,
                 nodes.map(),
                 nodes.disks(countAgeMs),
-                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs, one.recounting()))
+                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs, one.isBehind(nodes.map())))
                         .orElse(null),
                 totals.orElse(null),
                 pending.orElse(null),
@@ -520,11 +525,11 @@ public final class ClusterStatusReader implements AutoCloseable {
         ClusterMap layout = map.start().get();
         long startMs = System.currentTimeMillis();
         var counted = from.counts().chunks(from.chunkPartitions(), layout.disks());
-        return new Count(counted.counts(), counted.recounting(), startMs, layout.epoch());
+        return new Count(counted.counts(), counted.recounting(), startMs, layout);
     }
 
     private boolean isCurrent(Count count) {
-        return count.epoch() == nodes.map().epoch()
+        return count.layout().epoch() == nodes.map().epoch()
                 && System.currentTimeMillis() - count.atMs() < COUNT_AGE_MS_MAX;
     }
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.context;
 
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.value.TlsFiles;
@@ -274,11 +275,10 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */
-    public List<ChunkCount> chunkCounts() {
+    public List<ChunkCountsResponse> chunkCounts() {
         Metadata client = metadata(config);
         return IntStream.range(0, client.chunkPartitions())
-                .boxed()
-                .flatMap(partition -> client.chunkCounts(partition).stream())
+                .mapToObj(client::chunkCounts)
                 .toList();
     }
 

@@ -52,7 +52,7 @@ public enum Metric {
     CLUSTER_CHUNKS(
             Type.GAUGE,
             "class available state",
-            "Chunks by storage class, available shards and state"),
+            "Chunks by storage class, available shards and state; unknown replaces healthy during a recount"),
     CLUSTER_REENCODE_PENDING_BYTES(
             Type.GAUGE,
             "",

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.machine;
 
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import java.time.Duration;
@@ -20,7 +21,7 @@ final class RebuildWait {
     private RebuildWait() {}
 
     /** Returns a thread that ends with the wait, or as soon as waiting is no longer useful. */
-    static Thread start(BooleanSupplier isUseful, Supplier<List<ChunkCount>> counts) {
+    static Thread start(BooleanSupplier isUseful, Supplier<List<ChunkCountsResponse>> counts) {
         long endNs = System.nanoTime() + WAIT_MAX.toNanos();
         return Thread.startVirtualThread(() -> {
             try {
@@ -35,9 +36,9 @@ final class RebuildWait {
         });
     }
 
-    static boolean isPending(Supplier<List<ChunkCount>> counts) {
+    static boolean isPending(Supplier<List<ChunkCountsResponse>> counts) {
         try {
-            return counts.get().stream().anyMatch(RebuildWait::isAtRisk);
+            return counts.get().stream().anyMatch(one -> one.recounting() || one.counts().stream().anyMatch(RebuildWait::isAtRisk));
         } catch (MetadataUnavailableException _) {
             return true;
         }

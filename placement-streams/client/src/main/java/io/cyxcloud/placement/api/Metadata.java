@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.api;
 
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -330,11 +331,8 @@ public interface Metadata extends AutoCloseable {
     /** Returns the number of object partitions. */
     int objectPartitions();
 
-    /**
-     * Returns the chunks of one chunk partition, counted by coding and health. After a change of
-     * the disks, some may still be counted as before it.
-     */
-    List<ChunkCount> chunkCounts(int partition);
+    /** Returns the chunks of one chunk partition, counted by coding and health. */
+    ChunkCountsResponse chunkCounts(int partition);
 
     /**
      * Returns a page of one chunk partition's streams that have a chunk of this coding. It may lag

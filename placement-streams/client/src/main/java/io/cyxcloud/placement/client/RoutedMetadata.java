@@ -559,9 +559,9 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public List<ChunkCount> chunkCounts(int partition) {
+    public ChunkCountsResponse chunkCounts(int partition) {
         var query = new FindChunkCounts(partition, List.of());
-        return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline)).counts();
+        return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline));
     }
 
     @Override

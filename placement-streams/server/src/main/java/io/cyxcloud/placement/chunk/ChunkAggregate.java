@@ -150,6 +150,11 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     @Override
+    public boolean isTrimming() {
+        return trims.isPending();
+    }
+
+    @Override
     public boolean isGarbage(StreamRow stream) {
         return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits());
     }

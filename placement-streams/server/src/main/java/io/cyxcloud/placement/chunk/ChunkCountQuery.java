@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -24,12 +25,12 @@ import java.util.Set;
  * whose stored level may be outdated:
  *
  * <ul>
- *   <li>those that a disk's scan has yet to visit. If there are too many, the response says so;
+ *   <li>those that a disk's scan has yet to visit;
  *   <li>committed ones whose acknowledgements are on their way;
  *   <li>garbage, because a replay folds the deletions of shards before it releases them again.
  * </ul>
  *
- * <p>A chunk of the last two kinds that is missed counts as worse than it is, never as better.
+ * <p>If there are too many, the response says so, and omits the chunks that may only seem degraded.
  */
 final class ChunkCountQuery {
     /** About 20 ms, for which the fold may have to wait. */
@@ -50,12 +51,20 @@ final class ChunkCountQuery {
 
     ChunkCountsResponse run(List<DiskInfo> located, long logMs) {
         ChunkTally tally = new ChunkTally();
-        tables.counters().chunks().forEach(one -> tally.add(one.coding(), one.level(), one.sum()));
+        List<ChunkCounters.Counter> counters = tables.counters().chunks();
+        counters.forEach(one -> tally.add(one.coding(), one.level(), one.sum()));
 
         List<DiskInfo> known = tables.down().members();
         List<DiskInfo> members = located.isEmpty() ? known : located;
         Map<DiskId, ScanCursorRow> scans = tables.scans();
         scans.keySet().removeIf(disk -> !tables.isRecounting(disk));
+        Set<DiskId> down = new HashSet<>(status.unavailable().down());
+        boolean hasReturned = scans.keySet().stream().anyMatch(disk -> !down.contains(disk) && !tables.isOnlyRecounting(disk));
+        for (DiskInfo disk : located) {
+            if (!disk.health().shardsAvailable() && down.add(disk.id())) {
+                scans.put(disk.id(), ScanCursorRow.START);
+            }
+        }
         DiskInfo.moved(known, members).forEach(disk -> scans.put(disk, ScanCursorRow.START));
         scans.forEach((disk, at) -> {
             if (budget > 0) {
@@ -63,14 +72,28 @@ final class ChunkCountQuery {
             }
         });
         boolean isRecounting = budget <= 0;
+        boolean hasErased = counters.stream().anyMatch(one -> ChunkLevels.isErased(one.level()));
         if (budget > 0 && tally.counts().stream().anyMatch(ChunkCount::isDegraded)) {
-            tables.due(Math.max(1, logMs), budget).forEach(this::collect);
+            // A replay postpones the release of streams that were never committed.
+            long aheadMs = hasErased ? status.limits().resendAfterMs() : 0;
+            tables.due(Math.max(1, logMs + aheadMs), budget).forEach(this::collect);
         }
         inFlight.forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
 
+        outdated.values().forEach(row -> tally.add(row, row.level(), -1));
+        if (isRecounting && hasReturned) {
+            var _ = tally.removeDegraded(_ -> true);
+        } else if (hasErased && mayHaveMoreGarbage()) {
+            isRecounting |= tally.removeDegraded(ChunkLevels::isErased);
+        }
         ChunkLevels levels = new ChunkLevels(members);
-        outdated.forEach((chunk, row) -> tally.move(row, level(levels, chunk, row)));
+        var unavailable = new UnavailableDisks(down, status.unavailable().draining());
+        outdated.forEach((chunk, row) -> tally.add(row, level(levels, unavailable, chunk, row), 1));
         return new ChunkCountsResponse(tally.counts(), isRecounting);
+    }
+
+    private boolean mayHaveMoreGarbage() {
+        return status.isTrimming() || (budget <= 0 && (!status.isSwept() || outdated.entrySet().stream().anyMatch(one -> isDeleted(one.getKey(), one.getValue()))));
     }
 
     private void collect(StreamId stream) {
@@ -81,12 +104,14 @@ final class ChunkCountQuery {
         }
     }
 
-    private long level(ChunkLevels levels, ChunkId chunk, ChunkRow row) {
-        boolean isLate = ChunkLevels.isAwaited(row.level()) && !inFlight.contains(chunk);
-        boolean hasGone = row.holders().stream().anyMatch(one -> one.state() == ShardState.GONE);
-        StreamRow stream = isLate || hasGone ? tables.stream(chunk.stream()) : null;
-        return hasGone && stream != null && status.isGarbage(stream)
-                ? ChunkLevels.NONE
-                : levels.of(row, status.unavailable(), isLate && status.isNeeded(chunk, stream));
+    private long level(ChunkLevels levels, UnavailableDisks unavailable, ChunkId chunk, ChunkRow row) {
+        boolean isLate = ChunkLevels.isAwaited(row.level()) && !inFlight.contains(chunk) && status.isNeeded(chunk, tables.stream(chunk.stream()));
+        return isDeleted(chunk, row) ? ChunkLevels.NONE : levels.of(row, unavailable, isLate);
+    }
+
+    /** Returns whether the chunk is garbage whose deletion was folded before its release. */
+    private boolean isDeleted(ChunkId chunk, ChunkRow row) {
+        StreamRow stream = !row.released() && ChunkLevels.hasGoneCopy(row) ? tables.stream(chunk.stream()) : null;
+        return stream != null && status.isGarbage(stream);
     }
 }

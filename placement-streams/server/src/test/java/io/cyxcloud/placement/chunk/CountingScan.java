@@ -38,8 +38,8 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                             || !status.isGarbage(stream)
                             || row.holders().stream()
                                     .noneMatch(one -> one.state() == ShardState.GONE)) {
-                        tally.move(
-                                row, levels.of(row, unavailable, status.isNeeded(chunk, stream)));
+                        tally.add(
+                                row, levels.of(row, unavailable, status.isNeeded(chunk, stream)), 1);
                     }
                     for (DiskId disk : unavailable.draining()) {
                         long count =

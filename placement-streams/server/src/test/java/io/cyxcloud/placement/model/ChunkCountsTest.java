@@ -3,6 +3,9 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.cyxcloud.testkit.RecordCopy;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
+import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
@@ -41,7 +44,7 @@ class ChunkCountsTest {
         at.put("without redundancy", acknowledged(at, 4), 0);
         at.sweep();
 
-        assertThat(at.metadata.chunkCounts(0))
+        assertThat(at.metadata.chunkCounts(0).counts())
                 .extracting(
                         ChunkCount::availableCount,
                         ChunkCount::lossesSurvived,
@@ -59,7 +62,7 @@ class ChunkCountsTest {
         at.put("committed", new Streamed(unplaced.subList(0, 1)), 0);
         at.sweep();
 
-        assertThat(at.metadata.chunkCounts(0))
+        assertThat(at.metadata.chunkCounts(0).counts())
                 .containsExactly(
                         new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 0, List.of()));
     }
@@ -105,6 +108,41 @@ class ChunkCountsTest {
         before = at.chunks.store.rowsRead();
         assertCounts(at, 5, 2_100);
         assertThat(at.chunks.store.rowsRead() - before).isLessThan(10);
+
+        at.streams.append(new DisksDown(2, List.of(), at.nowMs, List.of(), List.of()), at.nowMs);
+        at.chunks.drain();
+        assertThat(counts(at).recounting()).isTrue();
+        assertThat(counts(at).counts()).as("after the return").noneMatch(ChunkCount::isDegraded);
+    }
+
+    @Test
+    void deletionsThatAReplayFoldsBeforeTheirReleaseAreNoLosses(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        for (int i = 0; i <= 2_100; i++) {
+            var chunk = new ChunkId(acknowledged(at, 6).streams().getFirst().stream(), 0);
+            for (int index = 0; index < 3; index++) {
+                at.shardEvents.append(new ShardDeleted(new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs), at.nowMs);
+            }
+            if (i > 0) {
+                at.placements.append(new StreamAbandoned(chunk.stream(), at.nowMs), at.nowMs);
+            }
+        }
+        at.chunks.drain();
+        assertThat(counts(at)).isEqualTo(new ChunkCountsResponse(List.of(), true));
+
+        at.advance(10 * PackFixture.MINUTE_MS);
+        for (int step = 0; step < 11; step++) {
+            at.chunks.punctuate(at.nowMs);
+        }
+        assertCounts(at, 3, 1);
+    }
+
+    @Test
+    void aFailureInAQueryAppliesBeforeThePartitionKnowsIt(@TempDir Path directory) {
+        PackFixture at = filled(directory, 1);
+        DiskInfo failed = RecordCopy.with(inRack(FIRST_DISK.getFirst(), "r"), "health", DiskHealth.FAILED);
+
+        assertThat(at.counts.chunks(1, List.of(failed)).counts()).singleElement().matches(ChunkCount::isDegraded);
     }
 
     @Test

@@ -10,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Advises the operator of a cluster of servers on pulling a disk. All methods are pure. */
 public final class DiskAdvice {
-    /** The time within which chunk partitions normally learn of a removed disk. */
-    private static final long BROADCAST_MS = 5_000;
-
     private static final int LOG_REPLICAS_MIN = 3;
 
     private DiskAdvice() {}
@@ -26,7 +23,7 @@ public final class DiskAdvice {
             return Optional.empty();
         }
         return Optional.of(
-                obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
+                obstacle(status.map(), status.redundancy(), status.logReplicas())
                         .or(() -> status.findings().reasons().stream().findFirst())
                         .or(() ->
                                 status.disks().stream()
@@ -43,8 +40,7 @@ public final class DiskAdvice {
     static Optional<String> obstacle(
             ClusterMap map,
             @Nullable RedundancySummary chunks,
-            @Nullable LogRedundancy log,
-            long nowMs) {
+            @Nullable LogRedundancy log) {
         if (chunks == null || log == null) {
             return Optional.of("the redundancy is unknown");
         }
@@ -55,12 +51,6 @@ public final class DiskAdvice {
             // Its shards still count as available, although its disk may be gone.
             if (disk.health() == DiskHealth.DEGRADED && !disk.full()) {
                 return Optional.of(disk.id() + " has a disk problem");
-            }
-            AdminState state = disk.adminState();
-            if (disk.health() == DiskHealth.OFFLINE
-                    && state != null
-                    && state.atMs() + BROADCAST_MS > nowMs - chunks.ageMs()) {
-                return Optional.of("the shards have not been counted since " + disk.id() + " left");
             }
         }
         if (chunks.recounting()) {

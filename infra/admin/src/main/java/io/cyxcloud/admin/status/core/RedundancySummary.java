@@ -13,12 +13,11 @@ import java.util.TreeMap;
  *
  * @param classes sorted by name
  * @param ageMs the time since counting started
- * @param recounting whether some chunks are still counted as before a disk failed, returned or
- *     moved
+ * @param recounting whether some chunks are omitted, or may have fewer shards than counted
  */
 public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean recounting) {
     static final String RECOUNTING =
-            "the chunks are still being counted after a change of the disks";
+            "the chunks are still being counted";
 
     /**
      * The chunk counts of one storage class in one scheme and region.

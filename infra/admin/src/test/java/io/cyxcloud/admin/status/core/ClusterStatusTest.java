@@ -207,7 +207,7 @@ class ClusterStatusTest {
                                         i, nodes.get(i).info().id(), true, ShardState.STORED))
                         .toList();
         var row = new ChunkRow(shape, holders, k + m, false, null, true);
-        tally.move(row, levels.of(row, UnavailableDisks.NONE, true));
+        tally.add(row, levels.of(row, UnavailableDisks.NONE, true), 1);
         return new ClusterStatus(
                 0,
                 new ClusterMap(1, nodes.stream().map(DiskStatus::info).toList()),

@@ -22,16 +22,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DiskAdviceTest {
-    private static final long NOW_MS = 100_000;
-
     @Test
     void theNextDiskWaitsForTheCountTheRepairAndTheLog() {
-        assertThat(obstacle(0, 2, 3, 3)).isEmpty();
-        assertThat(obstacle(90_000, 2, 3, 3))
-                .contains("the shards have not been counted since m1-d1 left");
-        assertThat(obstacle(0, 2, 2, 3)).contains("repair has not finished");
-        assertThat(obstacle(0, 0, 1, 3)).contains("some data has no redundancy");
-        assertThat(obstacle(0, 2, 3, 2)).contains("the log has fewer than three replicas in sync");
+        assertThat(obstacle(false, 2, 3, 3)).isEmpty();
+        assertThat(obstacle(true, 2, 3, 3)).contains(RedundancySummary.RECOUNTING);
+        assertThat(obstacle(false, 2, 2, 3)).contains("repair has not finished");
+        assertThat(obstacle(false, 0, 1, 3)).contains("some data has no redundancy");
+        assertThat(obstacle(false, 2, 3, 2)).contains("the log has fewer than three replicas in sync");
     }
 
     @Test
@@ -39,13 +36,13 @@ class DiskAdviceTest {
         var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.DEGRADED, null)));
         assertThat(
                         DiskAdvice.obstacle(
-                                map, RedundancySummary.of(List.of(), 0, false), log(3), NOW_MS))
+                                map, RedundancySummary.of(List.of(), 0, false), log(3)))
                 .contains("m1-d1 has a disk problem");
     }
 
     private static Optional<String> obstacle(
-            long countAgeMs, int parityShards, int availableCount, int replicaCount) {
-        AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, NOW_MS - 60_000, 0);
+            boolean isRecounting, int parityShards, int availableCount, int replicaCount) {
+        AdminState removed = new AdminState(AdminStateKind.REMOVED, 1, 1, 0);
         var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.OFFLINE, removed)));
         var coding =
                 new ChunkCoding(
@@ -54,9 +51,8 @@ class DiskAdviceTest {
                 new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of());
         return DiskAdvice.obstacle(
                 map,
-                RedundancySummary.of(List.of(count), countAgeMs, false),
-                log(replicaCount),
-                NOW_MS);
+                RedundancySummary.of(List.of(count), 0, isRecounting),
+                log(replicaCount));
     }
 
     private static DiskInfo disk(String disk, DiskHealth health, @Nullable AdminState state) {

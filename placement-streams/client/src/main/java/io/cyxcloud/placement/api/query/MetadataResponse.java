@@ -213,8 +213,7 @@ public sealed interface MetadataResponse {
     /**
      * The chunk counts of a partition, grouped by health.
      *
-     * @param recounting whether some chunks are still counted as before a disk failed, returned or
-     *     moved
+     * @param recounting whether some chunks are omitted, or may have fewer shards than counted
      */
     record ChunkCountsResponse(List<ChunkCount> counts, boolean recounting)
             implements MetadataResponse {

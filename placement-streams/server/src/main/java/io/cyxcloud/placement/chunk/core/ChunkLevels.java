@@ -37,6 +37,7 @@ public final class ChunkLevels {
     private static final int COUNTED = 1;
     private static final int SETTLING = 2;
     private static final int AWAITED = 4;
+    private static final int ERASED = 8;
     private static final List<FailureDomain> KINDS = List.of(FailureDomain.values());
 
     /** Each disk's domain of each kind, as a number. */
@@ -65,6 +66,16 @@ public final class ChunkLevels {
         return (level & AWAITED) != 0;
     }
 
+    /** Returns whether the chunks of a level are unreadable, and their disks have dropped copies. */
+    public static boolean isErased(long level) {
+        return (level & ERASED) != 0;
+    }
+
+    /** Returns whether a disk has deleted or lost a copy. */
+    public static boolean hasGoneCopy(ChunkRow row) {
+        return row.holders().stream().anyMatch(copy -> copy.state() == ShardState.GONE);
+    }
+
     /** Returns a chunk's level. If it is awaited, its unacknowledged shards count as missing. */
     public long of(ChunkRow row, UnavailableDisks unavailable, boolean isCommitted) {
         if (isCommitted && isUnconfirmed(row)) {
@@ -81,6 +92,7 @@ public final class ChunkLevels {
         int losses =
                 isComplete ? scheme.lossesSurvivedByAny(count) : scheme.lossesSurvived(available);
         long level = COUNTED | pack(1, count) | pack(2, losses + 1);
+        level |= losses < 0 && hasGoneCopy(row) ? ERASED : 0;
         boolean isSettling =
                 !isComplete
                         && (isUnconfirmed(row)

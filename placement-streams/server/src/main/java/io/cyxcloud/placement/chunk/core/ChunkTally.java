@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk.core;
 
+import java.util.function.LongPredicate;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -50,10 +51,14 @@ public final class ChunkTally {
         return new Sum(sign, row.shape() == null ? 0 : (long) sign * row.shape().lengthBytes());
     }
 
-    /** Moves a chunk from the level in its row to another one. */
-    public void move(ChunkRow row, long level) {
-        add(coding(row.shape()), row.level(), sum(row, -1));
-        add(coding(row.shape()), level, sum(row, 1));
+    /** Adds a chunk to a level, or removes it if the sign is -1. */
+    public void add(ChunkRow row, long level, int sign) {
+        add(coding(row.shape()), level, sum(row, sign));
+    }
+
+    /** Removes the degraded chunks of some levels, and returns whether there were any. */
+    public boolean removeDegraded(LongPredicate levels) {
+        return sums.keySet().removeIf(group -> levels.test(group.level()) && ChunkLevels.count(group.coding(), group.level(), 0, 0).isDegraded());
     }
 
     public void add(ChunkCoding coding, long level, Sum sum) {

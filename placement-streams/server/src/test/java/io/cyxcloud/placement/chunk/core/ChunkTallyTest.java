@@ -157,6 +157,6 @@ class ChunkTallyTest {
     }
 
     private void add(ChunkRow row, UnavailableDisks unavailable) {
-        tally.move(row, levels.of(row, unavailable, false));
+        tally.add(row, levels.of(row, unavailable, false), 1);
     }
 }

@@ -1,0 +1,20 @@
+package io.cyxcloud.admin.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.List;
+
+class ClusterMetersTest {
+    @ParameterizedTest
+    @CsvSource({"4, false, healthy", "4, true, unknown", "1, true, lost"})
+    void noChunkIsHealthyDuringARecount(int shardCount, boolean isRecounting, String state) {
+        var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(2, 2), List.of());
+        var count = new ChunkCount(coding, shardCount, shardCount - 2, false, 1, 1, List.of());
+        assertThat(ClusterMeters.state(count, isRecounting)).isEqualTo(state);
+    }
+}
