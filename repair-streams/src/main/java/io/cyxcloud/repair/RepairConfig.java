@@ -33,11 +33,6 @@ public record RepairConfig(
         BalanceLimits balance,
         ReencodeLimits reencode,
         IngestConfig dataPath) {
-    /** Allows eight concurrent rebuilds, each with one window of 14 shards in memory. */
-    private static final IngestConfig SMALL =
-            new IngestConfig(
-                    new ChunkSizing.Fixed(4 << 20), 16 << 10, 56L << 20, 1, 2, 30_000, 50, 2_000);
-
     public RepairConfig {
         if (streamThreads < 1 || streamThreads > 64) {
             throw new IllegalArgumentException(
@@ -47,6 +42,12 @@ public record RepairConfig(
             throw new IllegalArgumentException(
                     "repairsInFlightMax " + repairsInFlightMax + ": expected 1..64");
         }
+    }
+
+    /** Multiplies the agent's rebuilds and their memory. The budget still limits each disk. */
+    public RepairConfig scaledBy(int factor) {
+        int count = factor * repairsInFlightMax;
+        return new RepairConfig(stateDir, streamThreads, count, limits, budget, throttle, balance, reencode, dataPathFor(count));
     }
 
     public static RepairConfig of(Path stateDir) {
@@ -66,6 +67,11 @@ public record RepairConfig(
             ThrottleLimits throttle,
             BalanceLimits balance,
             ReencodeLimits reencode) {
-        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, reencode, SMALL);
+        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, reencode, dataPathFor(8));
+    }
+
+    /** Each rebuild has one window of 14 shards in memory. */
+    private static IngestConfig dataPathFor(int rebuildCount) {
+        return new IngestConfig(new ChunkSizing.Fixed(4 << 20), 16 << 10, rebuildCount * (7L << 20), 1, 2, 30_000, 50, 2_000);
     }
 }

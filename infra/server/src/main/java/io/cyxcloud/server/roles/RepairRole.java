@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
@@ -42,7 +43,7 @@ final class RepairRole {
                     new ReencodeLimits(
                             config.reencodeAfter().toMillis(),
                             config.reencodeBytesPerHour().bytes(),
-                            config.reencodeKeepOld().toMillis()));
+                            config.reencodeKeepOld().toMillis())).scaledBy(ResourceBudget.ofProcess().scale());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("repair: " + e.getMessage(), e);
         }
