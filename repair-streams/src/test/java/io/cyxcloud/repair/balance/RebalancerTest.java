@@ -90,7 +90,7 @@ class RebalancerTest {
                                             SHARD_BYTES))
                             .toList();
             return new HeldShardsResponse(
-                    shards, there.size() > chunksMax ? there.get(chunksMax) : null);
+                    shards, there.size() > chunksMax ? there.get(chunksMax) : null, 0);
         }
 
         @Override

@@ -22,6 +22,6 @@ public record MetadataShardSource(Supplier<Metadata> metadata, DiskId disk)
     @Override
     public MetadataInventory.Page held(int partition, @Nullable ChunkId from, int chunksMax) {
         var page = metadata.get().shardsOnDisk(partition, disk, from, chunksMax);
-        return new MetadataInventory.Page(page.shards(), page.next());
+        return new MetadataInventory.Page(page.shards(), page.next(), page.checksum());
     }
 }

@@ -1,5 +1,8 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.DiskId;
@@ -25,15 +28,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the counters of one chunk partition. They are sums over its chunk rows and depend on
  * nothing else. A value is a sorted sequence of level(8) count(8) bytes(8). All levels of a coding
- * share a row, so that a transaction adds at most two changelog records for any number of writes.
+ * share a row, as do the sums of a disk, so that a transaction adds few changelog records for any number of writes.
  */
 record ChunkCounters(Rows rows) {
     private static final AvroCodec<ChunkCoding> CODING = AvroCodec.strict(ChunkCoding.class);
 
+    // The levels in a disk's row.
+    private static final long TO_REPLACE = 0;
+    private static final long STORED = 1;
+
     record Counter(ChunkCoding coding, long level, Sum sum) {}
 
     /** Accounts for a change of a chunk's row. */
-    void replace(ChunkRow before, ChunkRow after) {
+    void replace(ChunkId chunk, ChunkRow before, ChunkRow after) {
         // Adding first keeps the row from being deleted, which would not be coalesced.
         if (before.level() != after.level() || !Objects.equals(before.shape(), after.shape())) {
             addChunk(after, 1);
@@ -41,6 +48,8 @@ record ChunkCounters(Rows rows) {
         }
         addShards(after, 1);
         addShards(before, -1);
+addStored(chunk, after, before, 1);
+addStored(chunk, before, after, -1);
     }
 
     List<Counter> chunks() {
@@ -61,7 +70,21 @@ record ChunkCounters(Rows rows) {
 
     /** Returns the sum of a disk's {@link ChunkHealthEvaluator#copiesToReplace}. */
     Sum shardsToReplace(DiskId disk) {
-        return decode(rows.findBytes(ChunkKeys.shardsToReplace(disk))).getOrDefault(0L, Sum.ZERO);
+        return decode(rows.findBytes(ChunkKeys.diskSums(disk))).getOrDefault(TO_REPLACE, Sum.ZERO);
+    }
+
+    /** Returns the sum of {@link ShardId#checksum} over the copies that are stored on a disk. */
+    long checksum(DiskId disk) {
+        return decode(rows.findBytes(ChunkKeys.diskSums(disk))).getOrDefault(STORED, Sum.ZERO).bytes();
+    }
+
+    private void addStored(ChunkId chunk, ChunkRow row, ChunkRow except, int sign) {
+        for (ShardHolder copy : row.holders()) {
+            if (copy.state() == ShardState.STORED && !except.holders().contains(copy)) {
+                long checksum = new ShardId(chunk, copy.index()).checksum();
+                add(ChunkKeys.diskSums(copy.disk()), STORED, new Sum(sign, sign * checksum));
+            }
+        }
     }
 
     private void addChunk(ChunkRow row, int sign) {
@@ -74,7 +97,7 @@ record ChunkCounters(Rows rows) {
     private void addShards(ChunkRow row, int sign) {
         for (ShardHolder copy : ChunkHealthEvaluator.copiesToReplace(row)) {
             long bytes = Objects.requireNonNull(row.shape()).shardSizeBytes();
-            add(ChunkKeys.shardsToReplace(copy.disk()), 0, new Sum(sign, sign * bytes));
+            add(ChunkKeys.diskSums(copy.disk()), TO_REPLACE, new Sum(sign, sign * bytes));
         }
     }
 

@@ -22,7 +22,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
  * 'c'  stream(16) index(4)                        chunk
- * 'd'  disk                                       counter of the disk's shards to replace
+ * 'd'  disk                                       sums of its stored shards, and of those to replace
  * 'f'  partition(4)                               watermark of an object partition
  * 'g'                                             down and draining disks
  * 'h'  escaped-disk stream(16)                    index of streams with a current, former or
@@ -114,7 +114,7 @@ final class ChunkKeys {
         return new KeyBuilder('u').text(disk.value()).key();
     }
 
-    static Bytes shardsToReplace(DiskId disk) {
+    static Bytes diskSums(DiskId disk) {
         return new KeyBuilder('d').text(disk.value()).key();
     }
 

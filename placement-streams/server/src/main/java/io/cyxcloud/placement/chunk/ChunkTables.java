@@ -122,7 +122,7 @@ final class ChunkTables implements ChunkState {
         } else {
             rows.put(ChunkView.CHUNK, key(chunk), after);
         }
-        counters().replace(before, after);
+        counters().replace(chunk, before, after);
         onWrite.accept(chunk, after);
     }
 

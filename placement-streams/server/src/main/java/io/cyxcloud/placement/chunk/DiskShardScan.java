@@ -43,10 +43,10 @@ final class DiskShardScan {
                     first != null && stream.equals(first.stream()) ? first : new ChunkId(stream, 0);
             @Nullable ChunkId next = collect(begin);
             if (next != null) {
-                return new HeldShardsResponse(shards, next);
+                return new HeldShardsResponse(shards, next, tables.counters().checksum(disk));
             }
         }
-        return new HeldShardsResponse(shards, null);
+        return new HeldShardsResponse(shards, null, tables.counters().checksum(disk));
     }
 
     /**

@@ -2,6 +2,8 @@ package io.cyxcloud.placement.chunk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -27,6 +29,7 @@ public record CountingScan(Rows rows, ChunkStatus status) {
         UnavailableDisks unavailable = status.unavailable();
         ChunkTally tally = new ChunkTally();
         Map<DiskId, Long> dependent = new HashMap<>();
+        Map<DiskId, Long> checksums = new HashMap<>();
         rows.scan(
                 StoreKeys.table('c'),
                 StoreKeys.table('d'),
@@ -46,8 +49,12 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                                 ChunkHealthEvaluator.dependentShardCount(row, disk, unavailable);
                         dependent.merge(disk, row.emittedHealth() == null ? 0 : count, Long::sum);
                     }
-                    return true;
-                });
+for (ShardHolder copy : row.holders()) {
+ long checksum = new ShardId(chunk, copy.index()).checksum();
+ checksums.merge(copy.disk(), copy.state() == ShardState.STORED ? checksum : 0, Long::sum);
+}
+return true; });
+checksums.forEach((disk, sum) -> assertThat(new DiskShardScan(rows, disk, 1).from(null).checksum()).as(hint).isEqualTo(sum));
         assertThat(status.counts(List.of(), Long.MAX_VALUE))
                 .as(hint)
                 .isEqualTo(new ChunkCountsResponse(tally.counts(), false));

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.kafka;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -85,6 +86,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private final Queue<UnpublishedChanges.Entry> failed = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<ShardEvent> reports = new ArrayBlockingQueue<>(REPORT_COUNT_MAX);
     private final AtomicBoolean closing = new AtomicBoolean();
+    // The number of pending changes that precede a hold.
+    private final AtomicInteger unheldCount = new AtomicInteger();
+    private volatile long holdEndNanos = System.nanoTime();
     private volatile @Nullable Thread thread;
     // Whether the thread waits without a timeout, so that a new change must wake it.
     private volatile boolean idle;
@@ -165,6 +169,16 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     /** Returns whether the unpublished backlog is so large that puts must be rejected. */
     public boolean isSaturated() {
         return unpublished.count() >= unpublishedCountMax;
+    }
+
+    /** Delays later changes for this time, unless that could delay a report or reject a put. */
+    public void hold(Duration time) {
+        unheldCount.set(pending.size());
+        holdEndNanos = System.nanoTime() + time.toNanos();
+    }
+
+    private boolean isHolding() {
+        return System.nanoTime() - holdEndNanos < 0 && reports.isEmpty() && unpublished.count() < unpublishedCountMax / 4 && !closing.get();
     }
 
     /** Queues a report without blocking, or drops it if the queue is full. */
@@ -294,11 +308,12 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         long checkpointedNanos = System.nanoTime();
         while (!closing.get() || unpublished.count() > 0) {
             awaitNextBatch(checkpointed);
-            for (var next = pending.poll(); next != null; next = pending.poll()) {
-                publish(next);
-            }
-            retryFailed();
-            publishReports();
+boolean isHolding = isHolding();
+while (!pending.isEmpty() && (!isHolding || unheldCount.getAndDecrement() > 0)) { publish(pending.remove()); }
+retryFailed();
+if (!isHolding) {
+publishReports(); // A held ShardStored would undo a report.
+}
             LogPoint upTo = unpublished.watermark().orElse(checkpointed);
             boolean due = System.nanoTime() - checkpointedNanos >= CHECKPOINT_PERIOD_NANOS;
             if (due && !upTo.equals(checkpointed)) {

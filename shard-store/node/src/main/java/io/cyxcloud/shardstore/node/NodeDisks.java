@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
+import java.time.Duration;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
@@ -236,6 +237,12 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     public ShardStat verify(ShardId id) {
         return source(id).verify(id);
     }
+
+@Override
+public long checksum() { return activeDisks().stream().mapToLong(disk -> disk.engine().checksum()).sum(); }
+
+@Override
+public void holdEvents(Duration time) { disks.forEach(disk -> disk.publisher().hold(time)); }
 
     @Override
     public ShardPage list(ShardRange range, int countMax) {

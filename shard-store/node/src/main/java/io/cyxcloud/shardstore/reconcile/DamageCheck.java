@@ -1,5 +1,11 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import io.cyxcloud.events.value.ChunkId;
+import java.util.Optional;
+import io.cyxcloud.events.value.StreamId;
+import java.util.UUID;
+import io.cyxcloud.events.value.ShardId;
+import java.nio.file.StandardCopyOption;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.file.DurableFiles;
@@ -27,27 +33,34 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds all lost and corrupt shards of a node soon after any sign of damage, so that they are
  * repaired before another disk fails. Lost shards are also sought after every start, because
- * recovery cannot tell them from unfinished writes. A marker file makes the check survive a
- * restart, and lets others request it. Used by one thread, except for {@link #progress}.
+ * recovery cannot tell them from unfinished writes. A marker file requests a pass over all shards. The pass renames it and keeps its position there, so a restart resumes the pass, and a new marker causes another. Used by one thread, except for {@link #progress}.
  */
 public final class DamageCheck {
     /** The name of the marker in a node's directory. */
     public static final String MARKER = "suspect";
 
+    private static final String CURSOR = "verified";
     private static final Logger LOG = LoggerFactory.getLogger(DamageCheck.class);
     private static final long BYTES_PER_SECOND =
             DiskMaintenanceConfig.standard().scrubBytesPerSecond();
     private static final int REPORTS_IN_FLIGHT_MAX = 256;
 
+    // Each is about a minute's work on a hard disk.
+    private static final int SHARDS_PER_SAVE = 5_000;
+    private static final long BYTES_PER_SAVE = 60 * BYTES_PER_SECOND;
+
     private final DiskId self;
     private final List<ShardEngine> engines;
     private final LocalShards shards;
-    private final List<Path> markers;
+    private final List<Path> directories;
     private final ShardEventSink eventSink;
     private final Runnable onChecked;
     private final AtomicBoolean isEndUnreported = new AtomicBoolean();
     private volatile boolean isInventoryChecked;
     private volatile boolean isPending;
+
+    /** Stands for the marker, which a full disk may lack. */
+    private boolean isRequested;
 
     /** Takes the open disks of a node. A sign of damage on one of them causes a check of all. */
     public DamageCheck(
@@ -60,7 +73,7 @@ public final class DamageCheck {
         this.self = self;
         this.engines = List.copyOf(engines);
         this.shards = shards;
-        this.markers = directories.stream().map(one -> one.resolve(MARKER)).toList();
+        this.directories = List.copyOf(directories);
         this.eventSink = eventSink;
         this.onChecked = onChecked;
     }
@@ -77,15 +90,19 @@ public final class DamageCheck {
         return isChecked ? scrubPermille : Heartbeat.UNCHECKED;
     }
 
+boolean isInventoryChecked() { return isInventoryChecked; }
+
+private boolean exists(String name) { return files(name).stream().anyMatch(Files::exists); }
+
     private boolean hasSign() {
         return engines.stream().anyMatch(engine -> !engine.isLost() && engine.damage().isPresent());
     }
 
     /** A lost disk has reported all its shards, and must not keep the others under check. */
-    private List<Path> usableMarkers() {
-        return IntStream.range(0, markers.size())
+    private List<Path> files(String name) {
+        return IntStream.range(0, directories.size())
                 .filter(i -> !engines.get(i).isLost())
-                .mapToObj(markers::get)
+                .mapToObj(i -> directories.get(i).resolve(name))
                 .toList();
     }
 
@@ -97,7 +114,7 @@ public final class DamageCheck {
                 var _ = engine.damage().take();
             }
         }
-        if (usableMarkers().stream().anyMatch(Files::exists)) {
+        if (exists(MARKER) || exists(CURSOR)) {
             isPending = true;
         }
     }
@@ -119,17 +136,18 @@ public final class DamageCheck {
             request();
         }
         if (isPending) {
-            long corruptCount = reportCorrupt(sleeper);
+            long corruptCount = reportCorrupt(beginPass(), sleeper);
             LOG.warn(
                     "disk {}: checked all shards after a sign of damage: {} lost, {} corrupt",
                     self,
                     lostCount,
                     corruptCount);
-            if (hasSign()) {
-                return; // It may concern a shard that this pass had already read.
+            poll();
+            for (Path cursor : files(CURSOR)) {
+                Files.deleteIfExists(cursor);
             }
-            for (Path marker : usableMarkers()) {
-                Files.deleteIfExists(marker);
+            if (isRequested || exists(MARKER)) {
+                return; // The sign may concern a shard that this pass had already read.
             }
             isEndUnreported.set(true);
             isPending = false;
@@ -140,20 +158,60 @@ public final class DamageCheck {
 
     private void request() {
         isPending = true;
-        for (Path marker : usableMarkers()) {
+        isRequested = true;
+        write(MARKER, "");
+    }
+
+    private void write(String name, String text) {
+        for (Path file : files(name)) {
             try {
-                DurableFiles.replace(marker, "");
+                DurableFiles.replace(file, text);
             } catch (IOException e) {
-                LOG.warn("cannot create {}: {}", marker, e.toString());
+                LOG.warn("cannot write {}: {}", file, e.toString());
             }
         }
     }
 
+    /** Returns the shards to verify. A pass resumes only if every disk took part in it. */
+    private ShardRange beginPass() {
+        List<Optional<ShardId>> cursors = files(CURSOR).stream().map(DamageCheck::readCursor).distinct().toList();
+        if (cursors.size() == 1 && cursors.getFirst().isPresent()) {
+            return new ShardRange(cursors.getFirst(), Optional.empty());
+        }
+        isRequested = false;
+        for (Path marker : files(MARKER)) {
+            try {
+                Files.move(marker, marker.resolveSibling(CURSOR), StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException _) {
+                var _ = marker.toFile().delete(); // A full disk may refuse the new name.
+            }
+        }
+        return ShardRange.all();
+    }
+
+    private static String cursorAfter(ShardId shard) {
+        return shard.chunk().stream().value() + " " + shard.chunk().index() + " " + shard.index() + " " + shard.checksum();
+    }
+
+    /** Returns empty if the file is missing, empty or damaged. */
+    private static Optional<ShardId> readCursor(Path file) {
+        try {
+            String text = Files.readString(file);
+            String[] fields = text.split(" ", -1);
+            var chunk = new ChunkId(new StreamId(UUID.fromString(fields[0])), Integer.parseInt(fields[1]));
+            return Optional.of(new ShardId(chunk, Integer.parseInt(fields[2]))).filter(shard -> cursorAfter(shard).equals(text));
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException _) {
+            return Optional.empty();
+        }
+    }
+
     /** Follows the index, which also lists the records that a scan of the segments would miss. */
-    private long reportCorrupt(ReconcileSleeper sleeper) {
+    private long reportCorrupt(ShardRange range, ReconcileSleeper sleeper) {
         List<CompletableFuture<?>> reports = new ArrayList<>();
         long count = 0;
-        for (var all = new InventoryIterator(shards::list, ShardRange.all()); all.hasNext(); ) {
+long unsavedBytes = 0;
+Optional<ShardId> reached = Optional.empty();
+        for (var all = new InventoryIterator(shards::list, range); all.hasNext(); ) {
             ShardPage.Entry shard = all.next();
             sleeper.await(Duration.ofSeconds(shard.stat().sizeBytes()).dividedBy(BYTES_PER_SECOND));
             try {
@@ -172,10 +230,19 @@ public final class DamageCheck {
                     throw e;
                 }
             }
-            if (reports.size() == REPORTS_IN_FLIGHT_MAX || !all.hasNext()) {
+if (!isRequested && hasSign()) { request(); }
+unsavedBytes += Math.max(shard.stat().sizeBytes(), BYTES_PER_SAVE / SHARDS_PER_SAVE);
+boolean saves = unsavedBytes >= BYTES_PER_SAVE;
+            if (saves || reports.size() == REPORTS_IN_FLIGHT_MAX || !all.hasNext()) {
                 reports.forEach(CompletableFuture::join);
                 reports.clear();
             }
+if (saves) {
+// One step behind, because a power cut can lose the latest reports.
+reached.ifPresent(last -> write(CURSOR, cursorAfter(last)));
+reached = Optional.of(shard.id());
+unsavedBytes = 0;
+}
         }
         return count;
     }

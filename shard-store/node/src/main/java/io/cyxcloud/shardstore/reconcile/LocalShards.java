@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import java.time.Duration;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -22,4 +23,10 @@ public interface LocalShards {
      * NOT_FOUND if it is absent.
      */
     ShardStat verify(ShardId shard);
+
+/** Returns the sum of {@link ShardId#checksum} over all shards, without reading them. */
+long checksum();
+
+/** Delays the events of later puts and deletes for up to this time. Zero releases them. */
+void holdEvents(Duration time);
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import java.util.stream.IntStream;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the metadata's records of one node's shards, individually or as a sorted scan. Thread-safe.
  */
 public final class MetadataInventory {
-    /** Consecutive shards, and the first chunk of the next page, which is null at the end. */
-    public record Page(List<HeldShard> shards, @Nullable ChunkId next) {}
+    /** Consecutive shards, and the first chunk of the next page, which is null at the end. The checksum covers all stored shards of the partition. */
+    public record Page(List<HeldShard> shards, @Nullable ChunkId next, long checksum) {}
 
     /**
      * Queries the metadata about the node. Calls block and reflect all events that the node
@@ -45,6 +46,11 @@ public final class MetadataInventory {
 
     public MetadataInventory(Source source) {
         this.source = source;
+    }
+
+    /** Returns the sum of {@link ShardId#checksum} over the shards that count as stored. */
+    long checksum() {
+        return IntStream.range(0, source.partitions()).mapToLong(partition -> source.held(partition, null, 1).checksum()).sum();
     }
 
     /** Returns the metadata's record of one shard, if any. */

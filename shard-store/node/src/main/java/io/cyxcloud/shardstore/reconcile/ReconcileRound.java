@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.reconcile;
 
+import java.util.concurrent.CompletableFuture;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
@@ -52,6 +53,15 @@ final class ReconcileRound {
     private static final int RECHECK_BATCH_SIZE = 500;
     private static final int THROTTLE_BATCH_SIZE = 1_000;
 
+    /** A scan of this many shards takes about as long as a comparison with held events. */
+    private static final int SCANNED_BEFORE_HOLD = 1 << 14;
+
+    /** Well below the ten seconds after which an acknowledgement is overdue. */
+    private static final Duration HOLD = Duration.ofSeconds(3);
+
+    private static final Duration HOLD_POLL = Duration.ofMillis(500);
+    private static final int HOLD_POLLS_MAX = 3;
+
     /** A shard that keeps changing for this many attempts is left for the next round. */
     private static final int PUBLISH_ATTEMPTS_MAX = 5;
 
@@ -75,6 +85,9 @@ final class ReconcileRound {
 
     /** Set only after the first full scan. */
     private boolean includeUnknown;
+
+    /** Whether most of the last batch was missing, so that changes in flight are not the cause. */
+    private boolean isMassLoss;
 
     private int differing;
     private int missingPublished;
@@ -104,7 +117,7 @@ final class ReconcileRound {
      *     shard has been published
      */
     Outcome run() {
-        scan(pair -> {
+        scan(false, pair -> {
             count(pair);
             return !isUnknown(pair);
         });
@@ -113,20 +126,40 @@ final class ReconcileRound {
         }
         if (unknownCount > 0) {
             includeUnknown = true;
-            scan(ReconcileRound::isUnknown);
+            scan(false, ReconcileRound::isUnknown);
         }
         return new Outcome(compared, differing, missingPublished, storedPublished);
     }
 
     /**
      * Instead of {@link #run}, reports only what a crash or a recovery can lose: stored shards, and
-     * the acknowledgements of placed shards, which can reach the log after their commit.
+     * the acknowledgements of placed shards, which can reach the log after their commit. Equal checksums rule out both.
      *
      * @return the number of shards that have disappeared
      */
     int reportLost() {
-        scan(pair -> pair.isUnacknowledged() || hasDisappeared(pair));
+        if (disks.checksum() != metadata.checksum()) { scan(true, pair -> pair.isUnacknowledged() || hasDisappeared(pair)); }
         return missingPublished;
+    }
+
+    /**
+     * Returns whether the metadata counts exactly the shards that the disks had at one moment. Later
+     * events are held back, or a busy disk would always be ahead. A race can only cause a false no.
+     */
+    boolean checksumsAgree() {
+        disks.holdEvents(HOLD);
+        try {
+            long checksum = disks.checksum();
+            for (int poll = 0; poll < HOLD_POLLS_MAX; poll++) {
+                sleeper.await(HOLD_POLL);
+                if (metadata.checksum() == checksum) {
+                    return true;
+                }
+            }
+            return false;
+        } finally {
+            disks.holdEvents(Duration.ZERO);
+        }
     }
 
     private boolean hasDisappeared(ShardPair pair) {
@@ -147,7 +180,7 @@ final class ReconcileRound {
     }
 
     /** Scans both inventories and rechecks the differing pairs that match the filter. */
-    private void scan(Predicate<ShardPair> filter) {
+    private void scan(boolean endsOnAgreement, Predicate<ShardPair> filter) {
         PairedInventories pairs =
                 new PairedInventories(
                         new InventoryIterator(disks::list, ShardRange.all()), metadata.all());
@@ -166,6 +199,8 @@ final class ReconcileRound {
                 recheck(candidates);
                 candidates.clear();
             }
+            // At doubling intervals, because a lasting difference must not keep delaying events.
+            if (endsOnAgreement && scanned >= SCANNED_BEFORE_HOLD && Long.bitCount(scanned) == 1 && checksumsAgree()) { return; }
         }
         recheck(candidates);
     }
@@ -179,11 +214,17 @@ final class ReconcileRound {
 
     private void recheck(List<ShardPair> candidates) {
         // A repeated acknowledgement is harmless, and a busy disk always has some in flight.
-        if (!candidates.stream().allMatch(ShardPair::isUnacknowledged)) {
+        if (!isMassLoss && !candidates.stream().allMatch(ShardPair::isUnacknowledged)) {
             sleeper.await(limits.settleTime());
         }
+        int missingBefore = missingPublished;
+        List<ShardId> absent = new ArrayList<>();
         for (ShardPair candidate : candidates) {
             ShardId shard = candidate.shard();
+            if (isMassLoss && candidate.onDisk() == null) {
+                absent.add(shard);
+                continue;
+            }
             sleeper.await(Duration.ZERO);
             try {
                 recheck(shard);
@@ -191,6 +232,17 @@ final class ReconcileRound {
                 LOG.info("disk {}: skipped reconciling {}: {}", self, shard, e.getMessage());
             }
         }
+        publishMissing(absent);
+        isMassLoss = missingPublished - missingBefore > RECHECK_BATCH_SIZE / 2;
+    }
+
+    /** Like {@link #publishDiskState} for the shards that are still absent, in one round trip. */
+    private void publishMissing(List<ShardId> shards) {
+        List<ShardId> absent = shards.stream().filter(id -> disks.stat(id).isEmpty()).toList();
+        CompletableFuture.allOf(absent.stream().map(id -> eventSink.publish(new ShardMissing(id, self, REPORTER, clock.millis()))).toArray(CompletableFuture[]::new)).join();
+        differing += absent.size();
+        missingPublished += absent.size();
+        absent.stream().filter(id -> disks.stat(id).isPresent()).forEach(this::publishDiskState);
     }
 
     private void recheck(ShardId shard) {

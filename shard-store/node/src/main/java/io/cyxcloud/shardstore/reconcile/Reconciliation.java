@@ -25,6 +25,7 @@ public final class Reconciliation implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofMillis(500);
 
     private static final Duration DAMAGE_POLL = Duration.ofSeconds(1);
+    private static final Duration START_POLL = Duration.ofMillis(100);
 
     private final DiskId self;
     private final DamageCheck damage;
@@ -59,8 +60,11 @@ public final class Reconciliation implements AutoCloseable {
     private void run() {
         try {
             watchFor(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
+            DiskThreads.run(() -> round(true));
+            // Any time within an interval, so that restarts neither add nor prevent full rounds.
+            watchFor(jittered(limits.interval().dividedBy(2), 1));
             while (true) {
-                DiskThreads.run(this::round);
+                DiskThreads.run(() -> round(false));
                 watchFor(jittered(limits.interval(), 4));
             }
         } catch (ReconcileSleeper.StoppedException | InterruptedException e) {
@@ -71,7 +75,7 @@ public final class Reconciliation implements AutoCloseable {
     private void watchFor(Duration pause) throws InterruptedException {
         long endNs = System.nanoTime() + pause.toNanos();
         do {
-            await(DAMAGE_POLL);
+            await(damage.isInventoryChecked() ? DAMAGE_POLL : START_POLL);
             DiskThreads.run(this::checkDamage);
         } while (System.nanoTime() - endNs < 0);
     }
@@ -92,8 +96,9 @@ public final class Reconciliation implements AutoCloseable {
                 self, disks, known, eventSink, InstantSource.system(), limits, this::await);
     }
 
-    private void round() {
+    private void round(boolean trustsChecksums) {
         try {
+if (trustsChecksums && newRound().checksumsAgree()) { return; }
             ReconcileRound.Outcome done = newRound().run();
             if (done.differing() > 0) {
                 LOG.warn(

@@ -1,5 +1,7 @@
 package io.cyxcloud.shardstore.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.index.IndexChanges;
 import io.cyxcloud.shardstore.engine.index.IndexSource;
@@ -37,6 +39,8 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
         List<LogPoint> reservations = List.of();
 
+long checksum() { return shards.keySet().stream().mapToLong(ShardId::checksum).sum(); }
+
         State copy() {
             State copy = new State();
             copy.shards.putAll(shards);
@@ -51,7 +55,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         }
 
         void apply(IndexChanges changes) {
-            changes.shards.forEach((shard, entry) -> set(shards, shard, entry));
+            long expected = checksum() + changes.checksumChange;
+changes.shards.forEach((shard, entry) -> set(shards, shard, entry));
+assertThat(checksum()).isEqualTo(expected);
             changes.tombstones.forEach((shard, at) -> set(tombstones, shard, at));
             dead.addAll(changes.deadAdded);
             dead.removeAll(changes.deadRemoved);
@@ -234,4 +240,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
     @Override
     public void close() {}
+
+@Override
+public synchronized long checksum() { return visible.checksum(); }
 }

@@ -224,6 +224,7 @@ final class DamageCheckTest {
             byte[] bytes = TestShards.bytes(number);
             assertThat(TestShards.read(engine, number, 0, bytes.length)).isEqualTo(bytes);
         }
+assertThat(engine.checksum()).isEqualTo(new MetadataInventory(node).checksum());
         return node.reported.size();
     }
 
@@ -246,6 +247,12 @@ final class DamageCheckTest {
             return engine.verify(shard);
         }
 
+@Override
+public long checksum() { return engine.checksum(); }
+
+@Override
+public void holdEvents(Duration time) {}
+
         @Override
         public int partitions() {
             return 1;
@@ -258,8 +265,7 @@ final class DamageCheckTest {
                             .mapToObj(TestShards::id)
                             .sorted(ShardRange.ORDER)
                             .map(id -> new HeldShard(id, ShardState.STORED, false, 0))
-                            .toList(),
-                    null);
+                            .toList(), null, IntStream.range(0, COUNT).mapToLong(i -> TestShards.id(i).checksum()).sum());
         }
 
         @Override

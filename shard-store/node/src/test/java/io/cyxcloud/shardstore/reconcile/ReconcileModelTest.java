@@ -165,6 +165,13 @@ class ReconcileModelTest {
             return stat(shard).orElseThrow(() -> new ShardException(ShardFailure.NOT_FOUND, ""));
         }
 
+@Override
+public long checksum() { return 1; // never that of the metadata
+}
+
+@Override
+public void holdEvents(Duration time) {}
+
         @Override
         public int partitions() {
             return PARTITIONS;
@@ -188,7 +195,7 @@ class ReconcileModelTest {
                     continue;
                 }
                 if (!chunk.equals(last) && chunks-- == 0) {
-                    return new MetadataInventory.Page(page, chunk);
+                    return new MetadataInventory.Page(page, chunk, 0);
                 }
                 last = chunk;
                 page.add(
@@ -196,7 +203,7 @@ class ReconcileModelTest {
                                 row.getKey(), row.getValue(), released.contains(stream), SIZE));
             }
             simulateActivity();
-            return new MetadataInventory.Page(page, null);
+            return new MetadataInventory.Page(page, null, 0);
         }
 
         @Override
@@ -271,6 +278,16 @@ class ReconcileModelTest {
                     .isZero();
         }
     }
+
+@Test
+void lastEventMatchesDiskAfterAMassLoss() {
+ long seed = Seeds.next();
+ World world = new World(new Random(seed), 800);
+ world.disk.clear();
+ var _ = world.newRound().reportLost();
+ world.quiesce();
+ world.assertAgreed(world.reported, "seed " + seed);
+}
 
     @Test
     void startAcknowledgesPlacedShardsButLeavesOthersForSalvage() {

@@ -142,8 +142,9 @@ public sealed interface MetadataResponse {
      * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard
      *     index
      * @param next first chunk of the next page; null on the last page
+     * @param checksum the checksum of all of the partition's shards that are stored on the disk
      */
-    record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next)
+    record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next, long checksum)
             implements MetadataResponse {
         public HeldShardsResponse {
             shards = List.copyOf(shards);

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.chunk.core;
 
+import static io.cyxcloud.events.value.SplitMix.mix;
+
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
@@ -93,16 +95,5 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
             return Comparison.OUTDATED;
         }
         return watermark.checksum() == sum ? Comparison.MATCHES : Comparison.DIFFERS;
-    }
-
-    private static long mix(long hash, UUID id) {
-        return mix(mix(hash ^ id.getMostSignificantBits()) ^ id.getLeastSignificantBits());
-    }
-
-    /** The SplitMix64 finalizer (Steele, Lea and Flood, OOPSLA 2014). */
-    private static long mix(long value) {
-        long mixed = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
-        return mixed ^ (mixed >>> 31);
     }
 }

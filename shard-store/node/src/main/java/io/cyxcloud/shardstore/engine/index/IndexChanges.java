@@ -33,6 +33,9 @@ public final class IndexChanges {
      */
     public final Map<Long, Boolean> obsolete = new HashMap<>();
 
+    /** The amount to add to {@link ShardIndex#checksum}. */
+    public long checksumChange;
+
     /** The position from which recovery must replay the log, or null to leave it unchanged. */
     @Nullable public LogPoint checkpoint;
 

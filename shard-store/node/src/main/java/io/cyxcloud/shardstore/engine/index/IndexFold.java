@@ -90,6 +90,7 @@ public final class IndexFold {
             return;
         }
         before.ifPresent(entry -> markDead(shard, entry));
+        changes.checksumChange += before.isEmpty() ? shard.checksum() : 0;
         // A later record also supersedes a tombstone.
         tombstone(shard).ifPresent(deleted -> dropTombstone(shard, deleted));
         changes.shards.put(shard, Optional.of(IndexEntry.of(header, at)));
@@ -104,6 +105,7 @@ public final class IndexFold {
         Optional<IndexEntry> live = find(shard);
         if (live.isPresent()) {
             markDead(shard, live.get());
+changes.checksumChange -= shard.checksum();
             changes.pendingWipes.put(shard, true);
         }
         before.ifPresent(deleted -> dropTombstone(shard, deleted));

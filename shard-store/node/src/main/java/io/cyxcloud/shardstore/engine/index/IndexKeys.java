@@ -21,6 +21,7 @@ import java.util.UUID;
  *   l SEGMENT         live bytes in the segment
  *   f SEGMENT         the segment is obsolete and its file may be deleted
  *   m c, m p, m u     log positions: checkpoint and reservations, published, scrubbed
+ *   m s               checksum of the shards' ids
  *   m v               index format version
  * </pre>
  */
@@ -32,6 +33,7 @@ final class IndexKeys {
     static final byte[] FORMAT = {'m', 'v'};
     static final byte[] CHECKPOINT = {'m', 'c'};
     static final byte[] PUBLISHED = {'m', 'p'};
+    static final byte[] CHECKSUM = {'m', 's'};
     static final byte[] SCRUBBED = {'m', 'u'};
 
     /** Stream id, chunk index and shard index. */

@@ -243,6 +243,9 @@ public final class RocksIndex implements ShardIndex {
         return shards;
     }
 
+@Override
+public long checksum() { return value(IndexKeys.CHECKSUM).map(IndexKeys::number).orElse(0L); }
+
     @Override
     public void apply(IndexChanges changes) {
         try (WriteBatch batch = new WriteBatch()) {
@@ -272,6 +275,7 @@ public final class RocksIndex implements ShardIndex {
                 byte[] key = IndexKeys.obsolete(change.getKey());
                 set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
             }
+if (changes.checksumChange != 0) { batch.put(IndexKeys.CHECKSUM, IndexKeys.encode(checksum() + changes.checksumChange)); }
             if (changes.checkpoint != null) {
                 batch.put(
                         IndexKeys.CHECKPOINT,

@@ -52,6 +52,9 @@ public interface ShardIndex extends AutoCloseable {
     /** Returns all shards for which {@link #isWipePending} holds. */
     List<ShardId> pendingWipes();
 
+    /** Returns the sum of {@link ShardId#checksum} over all shards, without reading them. */
+    long checksum();
+
     /** Applies the changes atomically. */
     void apply(IndexChanges changes);
 
