@@ -47,7 +47,16 @@ public record RepairConfig(
     /** Multiplies the agent's rebuilds and their memory. The budget still limits each disk. */
     public RepairConfig scaledBy(int factor) {
         int count = factor * repairsInFlightMax;
-        return new RepairConfig(stateDir, streamThreads, count, limits, budget, throttle, balance, reencode, dataPathFor(count));
+        return new RepairConfig(
+                stateDir,
+                streamThreads,
+                count,
+                limits,
+                budget,
+                throttle,
+                balance,
+                reencode,
+                dataPathFor(count));
     }
 
     public static RepairConfig of(Path stateDir) {
@@ -67,11 +76,20 @@ public record RepairConfig(
             ThrottleLimits throttle,
             BalanceLimits balance,
             ReencodeLimits reencode) {
-        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, reencode, dataPathFor(8));
+        return new RepairConfig(
+                stateDir, 1, 8, limits, budget, throttle, balance, reencode, dataPathFor(8));
     }
 
     /** Each rebuild has one window of 14 shards in memory. */
     private static IngestConfig dataPathFor(int rebuildCount) {
-        return new IngestConfig(new ChunkSizing.Fixed(4 << 20), 16 << 10, rebuildCount * (7L << 20), 1, 2, 30_000, 50, 2_000);
+        return new IngestConfig(
+                new ChunkSizing.Fixed(4 << 20),
+                16 << 10,
+                rebuildCount * (7L << 20),
+                1,
+                2,
+                30_000,
+                50,
+                2_000);
     }
 }

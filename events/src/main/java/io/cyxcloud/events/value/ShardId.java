@@ -10,7 +10,9 @@ public record ShardId(ChunkId chunk, int index) {
 
     /** Returns a stable hash. The sum of these is the checksum of a set of shards. */
     public long checksum() {
-        return SplitMix.mix(SplitMix.mix(~((long) chunk.index() << Integer.SIZE | index)), chunk.stream().value());
+        return SplitMix.mix(
+                SplitMix.mix(~((long) chunk.index() << Integer.SIZE | index)),
+                chunk.stream().value());
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.cyxcloud.simulator;
 
-import io.cyxcloud.repair.core.RepairDecider;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -8,6 +7,7 @@ import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.RepairCluster;
+import io.cyxcloud.repair.core.RepairDecider;
 import io.cyxcloud.repair.core.RepairDecision;
 import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.IdleReason;
@@ -265,9 +265,11 @@ final class SimRepairProcessor {
                     return true;
                 }
                 if (RepairDecider.keepsPlace(why, position)) {
- queue(urgency).add(row.dueMs(), chunk);
- triedMs.put(urgency, nowMs);
- } else { transition(chunk, row, row.withDue(untilMs)); }
+                    queue(urgency).add(row.dueMs(), chunk);
+                    triedMs.put(urgency, nowMs);
+                } else {
+                    transition(chunk, row, row.withDue(untilMs));
+                }
             }
             case Idle _ -> transition(chunk, row, row.withDue(0));
         }
@@ -291,7 +293,7 @@ final class SimRepairProcessor {
                     && !queue.isEmpty()
                     && isCurrent(queue.chunk(), queue.dueMs(), urgency)) {
                 long sinceMs = Math.max(queue.dueMs(), triedMs.getOrDefault(urgency, 0L));
-longestMs = Math.max(longestMs, nowMs - sinceMs);
+                longestMs = Math.max(longestMs, nowMs - sinceMs);
             }
         }
         return longestMs;

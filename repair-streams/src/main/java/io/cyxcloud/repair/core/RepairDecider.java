@@ -101,7 +101,8 @@ public final class RepairDecider {
 
     /**
      * Returns whether a waiting chunk stays due. The first ones do while their targets are busy, so
-     * that each starts as soon as a repair ends. Postponing the others uncovers work for other disks.
+     * that each starts as soon as a repair ends. Postponing the others uncovers work for other
+     * disks.
      *
      * @param position the chunk's index among the due chunks of its urgency
      */

@@ -1,6 +1,5 @@
 package io.cyxcloud.repair.reencode;
 
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
@@ -12,6 +11,7 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.repair.core.pace.BackgroundThrottle;
@@ -68,11 +68,11 @@ final class ReencodePass {
      */
     Outcome run() throws InterruptedException, InterruptedIOException {
         List<ChunkCount> counts = new ArrayList<>();
-boolean isRecounting = false;
+        boolean isRecounting = false;
         for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
             ChunkCountsResponse counted = metadata.chunkCounts(partition);
-counts.addAll(counted.counts());
-isRecounting |= counted.recounting();
+            counts.addAll(counted.counts());
+            isRecounting |= counted.recounting();
         }
         ClusterMap map = sources.map().get();
         List<StoredSchemes.Entry> outdated = StoredSchemes.of(map, counts).outdated();

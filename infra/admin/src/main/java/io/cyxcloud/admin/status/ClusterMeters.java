@@ -138,7 +138,9 @@ public final class ClusterMeters {
             for (ChunkCount level : one.levels()) {
                 Tags tags =
                         Metric.CLUSTER_CHUNKS.tags(
-                                level.storageClass(), level.availableCount(), state(level, redundancy.recounting()));
+                                level.storageClass(),
+                                level.availableCount(),
+                                state(level, redundancy.recounting()));
                 counts.merge(tags, level.chunkCount(), Long::sum);
             }
         }
@@ -148,7 +150,9 @@ public final class ClusterMeters {
     }
 
     static String state(ChunkCount level, boolean isRecounting) {
-if (isRecounting && !level.isDegraded()) { return "unknown"; }
+        if (isRecounting && !level.isDegraded()) {
+            return "unknown";
+        }
         if (level.availableCount() == level.shardCount()) {
             return "healthy";
         }

@@ -119,12 +119,17 @@ public final class ClusterStatusReader implements AutoCloseable {
                         HealthVerdict.HEALTHY);
     }
 
-    private record Count(List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
- /** A disk may have gone down since the count began. */
- boolean isBehind(ClusterMap now) {
-   return recounting || now.disks().stream().filter(disk -> !disk.health().shardsAvailable()).flatMap(disk -> layout.disk(disk.id()).stream()).anyMatch(counted -> counted.health().shardsAvailable());
- }
-}
+    private record Count(
+            List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
+        /** A disk may have gone down since the count began. */
+        boolean isBehind(ClusterMap now) {
+            return recounting
+                    || now.disks().stream()
+                            .filter(disk -> !disk.health().shardsAvailable())
+                            .flatMap(disk -> layout.disk(disk.id()).stream())
+                            .anyMatch(counted -> counted.health().shardsAvailable());
+        }
+    }
 
     private final CyxConfig config;
     private final KafkaAccess kafka;
@@ -301,7 +306,9 @@ public final class ClusterStatusReader implements AutoCloseable {
                 nowMs,
                 nodes.map(),
                 nodes.disks(countAgeMs),
-                count.map(one -> RedundancySummary.of(one.chunks(), countAgeMs, one.isBehind(nodes.map())))
+                count.map(one ->
+                                RedundancySummary.of(
+                                        one.chunks(), countAgeMs, one.isBehind(nodes.map())))
                         .orElse(null),
                 totals.orElse(null),
                 pending.orElse(null),

@@ -2,12 +2,12 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
 import io.cyxcloud.events.value.RedundancyScheme;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.ChunkCoding;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterMetersTest {
     @ParameterizedTest

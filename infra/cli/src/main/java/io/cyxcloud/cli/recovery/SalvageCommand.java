@@ -117,7 +117,8 @@ public final class SalvageCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
         List<Path> disks = OfflineDisks.findDisks(directories, err::println);
-        try (Salvage salvage = new Salvage(disks, keys(keyFile(disks)), customerKeys(), err::println)) {
+        try (Salvage salvage =
+                new Salvage(disks, keys(keyFile(disks)), customerKeys(), err::println)) {
             SalvageReport report = run(salvage);
             Terminal.print(spec, json ? EventJson.render(report) : text(report));
             if (report.unidentifiedCount() > 0) {

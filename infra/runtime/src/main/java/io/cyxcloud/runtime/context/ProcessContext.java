@@ -1,6 +1,5 @@
 package io.cyxcloud.runtime.context;
 
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.value.TlsFiles;
@@ -9,7 +8,7 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.LocalInstance;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.QueryEndpoint;
-import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.RoutedMetadata;
@@ -277,9 +276,7 @@ public final class ProcessContext implements AutoCloseable {
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */
     public List<ChunkCountsResponse> chunkCounts() {
         Metadata client = metadata(config);
-        return IntStream.range(0, client.chunkPartitions())
-                .mapToObj(client::chunkCounts)
-                .toList();
+        return IntStream.range(0, client.chunkPartitions()).mapToObj(client::chunkCounts).toList();
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.cyxcloud.server.machine;
 
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -38,7 +38,10 @@ final class RebuildWait {
 
     static boolean isPending(Supplier<List<ChunkCountsResponse>> counts) {
         try {
-            return counts.get().stream().anyMatch(one -> one.recounting() || one.counts().stream().anyMatch(RebuildWait::isAtRisk));
+            return counts.get().stream()
+                    .anyMatch(one ->
+                            one.recounting()
+                                    || one.counts().stream().anyMatch(RebuildWait::isAtRisk));
         } catch (MetadataUnavailableException _) {
             return true;
         }

@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
@@ -12,6 +11,7 @@ import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.NetSection;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -32,18 +32,19 @@ final class RepairRole {
     private static RepairConfig repairConfig(CyxConfig.Repair config, Path directory) {
         try {
             return RepairConfig.of(
-                    directory,
-                    RepairLimits.of(config.grace().toMillis()),
-                    RepairBudget.of(config.inFlightMax()),
-                    ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
-                    BalanceLimits.of(
-                            BalanceLimits.DEFAULT.skewBegin(),
-                            config.rebalanceBytesPerHour().bytes(),
-                            config.rebalanceLinkBytesPerHour().bytes()),
-                    new ReencodeLimits(
-                            config.reencodeAfter().toMillis(),
-                            config.reencodeBytesPerHour().bytes(),
-                            config.reencodeKeepOld().toMillis())).scaledBy(ResourceBudget.ofProcess().scale());
+                            directory,
+                            RepairLimits.of(config.grace().toMillis()),
+                            RepairBudget.of(config.inFlightMax()),
+                            ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
+                            BalanceLimits.of(
+                                    BalanceLimits.DEFAULT.skewBegin(),
+                                    config.rebalanceBytesPerHour().bytes(),
+                                    config.rebalanceLinkBytesPerHour().bytes()),
+                            new ReencodeLimits(
+                                    config.reencodeAfter().toMillis(),
+                                    config.reencodeBytesPerHour().bytes(),
+                                    config.reencodeKeepOld().toMillis()))
+                    .scaledBy(ResourceBudget.ofProcess().scale());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("repair: " + e.getMessage(), e);
         }

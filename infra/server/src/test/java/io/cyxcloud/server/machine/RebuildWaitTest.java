@@ -2,12 +2,12 @@ package io.cyxcloud.server.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,9 +18,15 @@ class RebuildWaitTest {
         var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(3, 3), List.of());
         var count =
                 new ChunkCount(coding, availableCount, availableCount - 3, false, 1, 1, List.of());
-        assertThat(RebuildWait.isPending(() -> List.of(new ChunkCountsResponse(List.of(count), false)))).isEqualTo(waits);
+        assertThat(
+                        RebuildWait.isPending(
+                                () -> List.of(new ChunkCountsResponse(List.of(count), false))))
+                .isEqualTo(waits);
     }
 
-@Test
-void waitsForARecount() { assertThat(RebuildWait.isPending(() -> List.of(new ChunkCountsResponse(List.of(), true)))).isTrue(); }
+    @Test
+    void waitsForARecount() {
+        assertThat(RebuildWait.isPending(() -> List.of(new ChunkCountsResponse(List.of(), true))))
+                .isTrue();
+    }
 }

@@ -91,7 +91,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /** Like {@link #open}, for the result of {@link #findDisks}. */
-    public static OfflineDisks openFound(List<Path> found, boolean isReadOnly, Consumer<String> progress) {
+    public static OfflineDisks openFound(
+            List<Path> found, boolean isReadOnly, Consumer<String> progress) {
         OfflineDisks disks = new OfflineDisks();
         try {
             found.forEach(disk -> disks.add(disk, isReadOnly, progress));
@@ -110,7 +111,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
      *
      * @throws OperatorException if there is none
      */
-    public static List<Path> findDisks(List<Path> directories, Consumer<String> progress) throws IOException {
+    public static List<Path> findDisks(List<Path> directories, Consumer<String> progress)
+            throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path directory : directories) {
             found.addAll(search(directory, progress));

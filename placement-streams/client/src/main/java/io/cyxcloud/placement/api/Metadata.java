@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.api;
 
-import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -20,7 +19,6 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.ChunkCoding;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -30,6 +28,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;

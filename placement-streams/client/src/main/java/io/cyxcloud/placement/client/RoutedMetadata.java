@@ -29,7 +29,6 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
 import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.ChunkCoding;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;

@@ -86,7 +86,11 @@ public final class StateCounts implements AutoCloseable {
      *     respond within the deadline
      */
     public StoredSize objects(int partitionCount) {
-        return sum(partitionCount, FindObjectCounts::new, StoredSizeResponse.class, StoredSizeResponse::size);
+        return sum(
+                partitionCount,
+                FindObjectCounts::new,
+                StoredSizeResponse.class,
+                StoredSizeResponse::size);
     }
 
     /**
@@ -94,19 +98,21 @@ public final class StateCounts implements AutoCloseable {
      */
     public long backlog(MetadataTable table, int partitionCount) {
         return sum(
-                partitionCount,
-                partition -> new FindBacklog(table, partition),
-                StoredSizeResponse.class,
-StoredSizeResponse::size).objectCount();
+                        partitionCount,
+                        partition -> new FindBacklog(table, partition),
+                        StoredSizeResponse.class,
+                        StoredSizeResponse::size)
+                .objectCount();
     }
 
     /** Returns the number of versions that await replication. Fails as {@link #objects} does. */
     public long unreplicated(BucketId bucket, int partitionCount) {
         return sum(
-                partitionCount,
-                partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
-                UnreplicatedResponse.class,
-                UnreplicatedResponse::total).objectCount();
+                        partitionCount,
+                        partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
+                        UnreplicatedResponse.class,
+                        UnreplicatedResponse::total)
+                .objectCount();
     }
 
     private <A extends MetadataResponse> StoredSize sum(

@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.placement.chunk.core.UnavailableDisks;
-import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
@@ -11,6 +9,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkLevels;
 import io.cyxcloud.placement.chunk.core.ChunkState;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
+import io.cyxcloud.placement.chunk.core.UnavailableDisks;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ScanCursorRow;
 import io.cyxcloud.placement.row.StreamRow;
@@ -59,7 +58,9 @@ final class ChunkCountQuery {
         Map<DiskId, ScanCursorRow> scans = tables.scans();
         scans.keySet().removeIf(disk -> !tables.isRecounting(disk));
         Set<DiskId> down = new HashSet<>(status.unavailable().down());
-        boolean hasReturned = scans.keySet().stream().anyMatch(disk -> !down.contains(disk) && !tables.isOnlyRecounting(disk));
+        boolean hasReturned =
+                scans.keySet().stream()
+                        .anyMatch(disk -> !down.contains(disk) && !tables.isOnlyRecounting(disk));
         for (DiskInfo disk : located) {
             if (!disk.health().shardsAvailable() && down.add(disk.id())) {
                 scans.put(disk.id(), ScanCursorRow.START);
@@ -93,7 +94,11 @@ final class ChunkCountQuery {
     }
 
     private boolean mayHaveMoreGarbage() {
-        return status.isTrimming() || (budget <= 0 && (!status.isSwept() || outdated.entrySet().stream().anyMatch(one -> isDeleted(one.getKey(), one.getValue()))));
+        return status.isTrimming()
+                || (budget <= 0
+                        && (!status.isSwept()
+                                || outdated.entrySet().stream()
+                                        .anyMatch(one -> isDeleted(one.getKey(), one.getValue()))));
     }
 
     private void collect(StreamId stream) {
@@ -104,14 +109,21 @@ final class ChunkCountQuery {
         }
     }
 
-    private long level(ChunkLevels levels, UnavailableDisks unavailable, ChunkId chunk, ChunkRow row) {
-        boolean isLate = ChunkLevels.isAwaited(row.level()) && !inFlight.contains(chunk) && status.isNeeded(chunk, tables.stream(chunk.stream()));
+    private long level(
+            ChunkLevels levels, UnavailableDisks unavailable, ChunkId chunk, ChunkRow row) {
+        boolean isLate =
+                ChunkLevels.isAwaited(row.level())
+                        && !inFlight.contains(chunk)
+                        && status.isNeeded(chunk, tables.stream(chunk.stream()));
         return isDeleted(chunk, row) ? ChunkLevels.NONE : levels.of(row, unavailable, isLate);
     }
 
     /** Returns whether the chunk is garbage whose deletion was folded before its release. */
     private boolean isDeleted(ChunkId chunk, ChunkRow row) {
-        StreamRow stream = !row.released() && ChunkLevels.hasGoneCopy(row) ? tables.stream(chunk.stream()) : null;
+        StreamRow stream =
+                !row.released() && ChunkLevels.hasGoneCopy(row)
+                        ? tables.stream(chunk.stream())
+                        : null;
         return stream != null && status.isGarbage(stream);
     }
 }

@@ -1,11 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkLevels;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the counters of one chunk partition. They are sums over its chunk rows and depend on
  * nothing else. A value is a sorted sequence of level(8) count(8) bytes(8). All levels of a coding
- * share a row, as do the sums of a disk, so that a transaction adds few changelog records for any number of writes.
+ * share a row, as do the sums of a disk, so that a transaction adds few changelog records for any
+ * number of writes.
  */
 record ChunkCounters(Rows rows) {
     private static final AvroCodec<ChunkCoding> CODING = AvroCodec.strict(ChunkCoding.class);
@@ -48,8 +49,8 @@ record ChunkCounters(Rows rows) {
         }
         addShards(after, 1);
         addShards(before, -1);
-addStored(chunk, after, before, 1);
-addStored(chunk, before, after, -1);
+        addStored(chunk, after, before, 1);
+        addStored(chunk, before, after, -1);
     }
 
     List<Counter> chunks() {
@@ -75,7 +76,9 @@ addStored(chunk, before, after, -1);
 
     /** Returns the sum of {@link ShardId#checksum} over the copies that are stored on a disk. */
     long checksum(DiskId disk) {
-        return decode(rows.findBytes(ChunkKeys.diskSums(disk))).getOrDefault(STORED, Sum.ZERO).bytes();
+        return decode(rows.findBytes(ChunkKeys.diskSums(disk)))
+                .getOrDefault(STORED, Sum.ZERO)
+                .bytes();
     }
 
     private void addStored(ChunkId chunk, ChunkRow row, ChunkRow except, int sign) {

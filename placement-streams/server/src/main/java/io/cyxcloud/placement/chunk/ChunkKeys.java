@@ -74,11 +74,6 @@ final class ChunkKeys {
         return new StreamId(new UUID(key.getLong(), key.getLong()));
     }
 
-    /** Extracts the due time in Unix ms from a due index key. */
-    static long dueMs(Bytes row) {
-        return ByteBuffer.wrap(row.get()).getLong(1);
-    }
-
     static Bytes watermark(int partition) {
         return new KeyBuilder('f').number(partition, 4).key();
     }

@@ -24,7 +24,9 @@ public interface ChunkStatus {
      */
     boolean isSwept();
 
-    /** Returns whether a history trim has yet to make some streams due. Call it between commands. */
+    /**
+     * Returns whether a history trim has yet to make some streams due. Call it between commands.
+     */
     boolean isTrimming();
 
     /** Returns the number of streams that garbage collection is behind. Thread-safe. */

@@ -95,7 +95,8 @@ final class ChunkTables implements ChunkState {
             return;
         }
         // A change of the stream may have changed the level.
-        ChunkRow before = stream == null && decision.before() != null ? decision.before() : chunk(chunk);
+        ChunkRow before =
+                stream == null && decision.before() != null ? decision.before() : chunk(chunk);
         // The level remembers the commit, which saves a read of the stream for each shard event.
         boolean isCommitted =
                 (before != null && ChunkLevels.isUnconfirmed(before))
@@ -258,7 +259,11 @@ final class ChunkTables implements ChunkState {
 
     /** Returns the streams that are due at {@code nowMs}, most overdue first. */
     List<StreamId> due(long nowMs, int countMax) {
-        return rows.list(rows.head(DUE), ChunkKeys.dueBefore(nowMs + 1), countMax, (key, _) -> ChunkKeys.dueStream(key));
+        return rows.list(
+                rows.head(DUE),
+                ChunkKeys.dueBefore(nowMs + 1),
+                countMax,
+                (key, _) -> ChunkKeys.dueStream(key));
     }
 
     /** Returns the last key of the due index before {@code end}, or null if there is none. */

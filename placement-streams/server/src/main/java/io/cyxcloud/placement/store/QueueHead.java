@@ -5,7 +5,8 @@ import org.apache.kafka.common.utils.Bytes;
 
 /**
  * Remembers where the live rows of a key range begin. RocksDB keeps deleted rows until a
- * compaction, so a scan from the start of a queue would pass all that it ever held. {@link SlowGaps} would answer that with one compaction after another. Thread-safe.
+ * compaction, so a scan from the start of a queue would pass all that it ever held. {@link
+ * SlowGaps} would answer that with one compaction after another. Thread-safe.
  */
 final class QueueHead {
     private final Object searching = new Object();

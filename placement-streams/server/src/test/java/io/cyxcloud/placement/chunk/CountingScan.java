@@ -3,10 +3,10 @@ package io.cyxcloud.placement.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ShardHolder;
-import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkHealthEvaluator;
 import io.cyxcloud.placement.chunk.core.ChunkLevels;
@@ -42,19 +42,28 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                             || row.holders().stream()
                                     .noneMatch(one -> one.state() == ShardState.GONE)) {
                         tally.add(
-                                row, levels.of(row, unavailable, status.isNeeded(chunk, stream)), 1);
+                                row,
+                                levels.of(row, unavailable, status.isNeeded(chunk, stream)),
+                                1);
                     }
                     for (DiskId disk : unavailable.draining()) {
                         long count =
                                 ChunkHealthEvaluator.dependentShardCount(row, disk, unavailable);
                         dependent.merge(disk, row.emittedHealth() == null ? 0 : count, Long::sum);
                     }
-for (ShardHolder copy : row.holders()) {
- long checksum = new ShardId(chunk, copy.index()).checksum();
- checksums.merge(copy.disk(), copy.state() == ShardState.STORED ? checksum : 0, Long::sum);
-}
-return true; });
-checksums.forEach((disk, sum) -> assertThat(new DiskShardScan(rows, disk, 1).from(null).checksum()).as(hint).isEqualTo(sum));
+                    for (ShardHolder copy : row.holders()) {
+                        long checksum = new ShardId(chunk, copy.index()).checksum();
+                        checksums.merge(
+                                copy.disk(),
+                                copy.state() == ShardState.STORED ? checksum : 0,
+                                Long::sum);
+                    }
+                    return true;
+                });
+        checksums.forEach((disk, sum) ->
+                assertThat(new DiskShardScan(rows, disk, 1).from(null).checksum())
+                        .as(hint)
+                        .isEqualTo(sum));
         assertThat(status.counts(List.of(), Long.MAX_VALUE))
                 .as(hint)
                 .isEqualTo(new ChunkCountsResponse(tally.counts(), false));

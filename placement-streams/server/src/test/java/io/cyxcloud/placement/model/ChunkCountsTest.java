@@ -3,7 +3,6 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cyxcloud.testkit.RecordCopy;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
@@ -27,6 +26,7 @@ import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.KeyBuilder;
+import io.cyxcloud.testkit.RecordCopy;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -121,7 +121,10 @@ class ChunkCountsTest {
         for (int i = 0; i <= 2_100; i++) {
             var chunk = new ChunkId(acknowledged(at, 6).streams().getFirst().stream(), 0);
             for (int index = 0; index < 3; index++) {
-                at.shardEvents.append(new ShardDeleted(new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs), at.nowMs);
+                at.shardEvents.append(
+                        new ShardDeleted(
+                                new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),
+                        at.nowMs);
             }
             if (i > 0) {
                 at.placements.append(new StreamAbandoned(chunk.stream(), at.nowMs), at.nowMs);
@@ -130,7 +133,7 @@ class ChunkCountsTest {
         at.chunks.drain();
         assertThat(counts(at)).isEqualTo(new ChunkCountsResponse(List.of(), true));
 
-        at.advance(10 * PackFixture.MINUTE_MS);
+        at.advance(10);
         for (int step = 0; step < 11; step++) {
             at.chunks.punctuate(at.nowMs);
         }
@@ -140,9 +143,12 @@ class ChunkCountsTest {
     @Test
     void aFailureInAQueryAppliesBeforeThePartitionKnowsIt(@TempDir Path directory) {
         PackFixture at = filled(directory, 1);
-        DiskInfo failed = RecordCopy.with(inRack(FIRST_DISK.getFirst(), "r"), "health", DiskHealth.FAILED);
+        DiskInfo failed =
+                RecordCopy.with(inRack(FIRST_DISK.getFirst(), "r"), "health", DiskHealth.FAILED);
 
-        assertThat(at.counts.chunks(1, List.of(failed)).counts()).singleElement().matches(ChunkCount::isDegraded);
+        assertThat(at.counts.chunks(1, List.of(failed)).counts())
+                .singleElement()
+                .matches(ChunkCount::isDegraded);
     }
 
     @Test

@@ -51,7 +51,9 @@ class QuorumWatchTest {
 
         List<ChunkEvent> events = new ArrayList<>();
         for (int second = 0; second < 15; second++) {
-            assertThat(at.metadata.chunkCounts(0).counts()).isNotEmpty().noneMatch(ChunkCount::settling);
+            assertThat(at.metadata.chunkCounts(0).counts())
+                    .isNotEmpty()
+                    .noneMatch(ChunkCount::settling);
             events.addAll(run(1));
         }
         assertRepairStarts(stream, events);

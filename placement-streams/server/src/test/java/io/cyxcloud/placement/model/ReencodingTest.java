@@ -63,7 +63,9 @@ class ReencodingTest {
 
         assertThat(current()).isEqualTo(chunk(1));
         assertThat(at.events).hasSize(eventCount);
-        assertThat(at.metadata.chunkCounts(0).counts()).extracting(ChunkCount::coding).containsExactly(NEW);
+        assertThat(at.metadata.chunkCounts(0).counts())
+                .extracting(ChunkCount::coding)
+                .containsExactly(NEW);
         assertThat(at.metadata.streamsCodedAs(0, OLD, Bytes.EMPTY).streams()).isEmpty();
         assertThat(at.metadata.streamsCodedAs(0, NEW, Bytes.EMPTY).streams())
                 .containsExactly(stream);

@@ -367,8 +367,10 @@ public final class ShardEngine implements AutoCloseable {
                 () -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
     }
 
-/** See {@link ShardIndex#checksum}. */
-public long checksum() { return closeGuard.callIfOpen(index::checksum); }
+    /** See {@link ShardIndex#checksum}. */
+    public long checksum() {
+        return closeGuard.callIfOpen(index::checksum);
+    }
 
     /** Returns the position of a shard's record, which compaction may change at any time. */
     public Optional<LogPoint> position(ShardId id) {

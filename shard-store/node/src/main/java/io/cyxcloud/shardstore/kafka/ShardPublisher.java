@@ -1,6 +1,5 @@
 package io.cyxcloud.shardstore.kafka;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -30,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -178,7 +178,10 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     }
 
     private boolean isHolding() {
-        return System.nanoTime() - holdEndNanos < 0 && reports.isEmpty() && unpublished.count() < unpublishedCountMax / 4 && !closing.get();
+        return System.nanoTime() - holdEndNanos < 0
+                && reports.isEmpty()
+                && unpublished.count() < unpublishedCountMax / 4
+                && !closing.get();
     }
 
     /** Queues a report without blocking, or drops it if the queue is full. */
@@ -308,12 +311,14 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         long checkpointedNanos = System.nanoTime();
         while (!closing.get() || unpublished.count() > 0) {
             awaitNextBatch(checkpointed);
-boolean isHolding = isHolding();
-while (!pending.isEmpty() && (!isHolding || unheldCount.getAndDecrement() > 0)) { publish(pending.remove()); }
-retryFailed();
-if (!isHolding) {
-publishReports(); // A held ShardStored would undo a report.
-}
+            boolean isHolding = isHolding();
+            while (!pending.isEmpty() && (!isHolding || unheldCount.getAndDecrement() > 0)) {
+                publish(pending.remove());
+            }
+            retryFailed();
+            if (!isHolding) {
+                publishReports(); // A held ShardStored would undo a report.
+            }
             LogPoint upTo = unpublished.watermark().orElse(checkpointed);
             boolean due = System.nanoTime() - checkpointedNanos >= CHECKPOINT_PERIOD_NANOS;
             if (due && !upTo.equals(checkpointed)) {

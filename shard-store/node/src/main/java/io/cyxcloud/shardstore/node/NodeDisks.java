@@ -1,6 +1,5 @@
 package io.cyxcloud.shardstore.node;
 
-import java.time.Duration;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
@@ -24,6 +23,7 @@ import io.cyxcloud.shardstore.reconcile.LocalShards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -238,11 +238,15 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return source(id).verify(id);
     }
 
-@Override
-public long checksum() { return activeDisks().stream().mapToLong(disk -> disk.engine().checksum()).sum(); }
+    @Override
+    public long checksum() {
+        return activeDisks().stream().mapToLong(disk -> disk.engine().checksum()).sum();
+    }
 
-@Override
-public void holdEvents(Duration time) { disks.forEach(disk -> disk.publisher().hold(time)); }
+    @Override
+    public void holdEvents(Duration time) {
+        disks.forEach(disk -> disk.publisher().hold(time));
+    }
 
     @Override
     public ShardPage list(ShardRange range, int countMax) {

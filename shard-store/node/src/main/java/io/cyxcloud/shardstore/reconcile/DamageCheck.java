@@ -1,15 +1,12 @@
 package io.cyxcloud.shardstore.reconcile;
 
-import io.cyxcloud.events.value.ChunkId;
-import java.util.Optional;
-import io.cyxcloud.events.value.StreamId;
-import java.util.UUID;
-import io.cyxcloud.events.value.ShardId;
-import java.nio.file.StandardCopyOption;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.kafka.ShardEventSink;
@@ -20,9 +17,12 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds all lost and corrupt shards of a node soon after any sign of damage, so that they are
  * repaired before another disk fails. Lost shards are also sought after every start, because
- * recovery cannot tell them from unfinished writes. A marker file requests a pass over all shards. The pass renames it and keeps its position there, so a restart resumes the pass, and a new marker causes another. Used by one thread, except for {@link #progress}.
+ * recovery cannot tell them from unfinished writes. A marker file requests a pass over all shards.
+ * The pass renames it and keeps its position there, so a restart resumes the pass, and a new marker
+ * causes another. Used by one thread, except for {@link #progress}.
  */
 public final class DamageCheck {
     /** The name of the marker in a node's directory. */
@@ -90,9 +92,13 @@ public final class DamageCheck {
         return isChecked ? scrubPermille : Heartbeat.UNCHECKED;
     }
 
-boolean isInventoryChecked() { return isInventoryChecked; }
+    boolean isInventoryChecked() {
+        return isInventoryChecked;
+    }
 
-private boolean exists(String name) { return files(name).stream().anyMatch(Files::exists); }
+    private boolean exists(String name) {
+        return files(name).stream().anyMatch(Files::exists);
+    }
 
     private boolean hasSign() {
         return engines.stream().anyMatch(engine -> !engine.isLost() && engine.damage().isPresent());
@@ -174,7 +180,8 @@ private boolean exists(String name) { return files(name).stream().anyMatch(Files
 
     /** Returns the shards to verify. A pass resumes only if every disk took part in it. */
     private ShardRange beginPass() {
-        List<Optional<ShardId>> cursors = files(CURSOR).stream().map(DamageCheck::readCursor).distinct().toList();
+        List<Optional<ShardId>> cursors =
+                files(CURSOR).stream().map(DamageCheck::readCursor).distinct().toList();
         if (cursors.size() == 1 && cursors.getFirst().isPresent()) {
             return new ShardRange(cursors.getFirst(), Optional.empty());
         }
@@ -190,7 +197,13 @@ private boolean exists(String name) { return files(name).stream().anyMatch(Files
     }
 
     private static String cursorAfter(ShardId shard) {
-        return shard.chunk().stream().value() + " " + shard.chunk().index() + " " + shard.index() + " " + shard.checksum();
+        return shard.chunk().stream().value()
+                + " "
+                + shard.chunk().index()
+                + " "
+                + shard.index()
+                + " "
+                + shard.checksum();
     }
 
     /** Returns empty if the file is missing, empty or damaged. */
@@ -198,8 +211,11 @@ private boolean exists(String name) { return files(name).stream().anyMatch(Files
         try {
             String text = Files.readString(file);
             String[] fields = text.split(" ", -1);
-            var chunk = new ChunkId(new StreamId(UUID.fromString(fields[0])), Integer.parseInt(fields[1]));
-            return Optional.of(new ShardId(chunk, Integer.parseInt(fields[2]))).filter(shard -> cursorAfter(shard).equals(text));
+            var chunk =
+                    new ChunkId(
+                            new StreamId(UUID.fromString(fields[0])), Integer.parseInt(fields[1]));
+            return Optional.of(new ShardId(chunk, Integer.parseInt(fields[2])))
+                    .filter(shard -> cursorAfter(shard).equals(text));
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException _) {
             return Optional.empty();
         }
@@ -209,8 +225,8 @@ private boolean exists(String name) { return files(name).stream().anyMatch(Files
     private long reportCorrupt(ShardRange range, ReconcileSleeper sleeper) {
         List<CompletableFuture<?>> reports = new ArrayList<>();
         long count = 0;
-long unsavedBytes = 0;
-Optional<ShardId> reached = Optional.empty();
+        long unsavedBytes = 0;
+        Optional<ShardId> reached = Optional.empty();
         for (var all = new InventoryIterator(shards::list, range); all.hasNext(); ) {
             ShardPage.Entry shard = all.next();
             sleeper.await(Duration.ofSeconds(shard.stat().sizeBytes()).dividedBy(BYTES_PER_SECOND));
@@ -230,19 +246,21 @@ Optional<ShardId> reached = Optional.empty();
                     throw e;
                 }
             }
-if (!isRequested && hasSign()) { request(); }
-unsavedBytes += Math.max(shard.stat().sizeBytes(), BYTES_PER_SAVE / SHARDS_PER_SAVE);
-boolean saves = unsavedBytes >= BYTES_PER_SAVE;
+            if (!isRequested && hasSign()) {
+                request();
+            }
+            unsavedBytes += Math.max(shard.stat().sizeBytes(), BYTES_PER_SAVE / SHARDS_PER_SAVE);
+            boolean saves = unsavedBytes >= BYTES_PER_SAVE;
             if (saves || reports.size() == REPORTS_IN_FLIGHT_MAX || !all.hasNext()) {
                 reports.forEach(CompletableFuture::join);
                 reports.clear();
             }
-if (saves) {
-// One step behind, because a power cut can lose the latest reports.
-reached.ifPresent(last -> write(CURSOR, cursorAfter(last)));
-reached = Optional.of(shard.id());
-unsavedBytes = 0;
-}
+            if (saves) {
+                // One step behind, because a power cut can lose the latest reports.
+                reached.ifPresent(last -> write(CURSOR, cursorAfter(last)));
+                reached = Optional.of(shard.id());
+                unsavedBytes = 0;
+            }
         }
         return count;
     }

@@ -1,10 +1,10 @@
 package io.cyxcloud.shardstore.reconcile;
 
-import java.time.Duration;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -24,9 +24,9 @@ public interface LocalShards {
      */
     ShardStat verify(ShardId shard);
 
-/** Returns the sum of {@link ShardId#checksum} over all shards, without reading them. */
-long checksum();
+    /** Returns the sum of {@link ShardId#checksum} over all shards, without reading them. */
+    long checksum();
 
-/** Delays the events of later puts and deletes for up to this time. Zero releases them. */
-void holdEvents(Duration time);
+    /** Delays the events of later puts and deletes for up to this time. Zero releases them. */
+    void holdEvents(Duration time);
 }

@@ -1,6 +1,5 @@
 package io.cyxcloud.shardstore.reconcile;
 
-import java.util.stream.IntStream;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
@@ -15,13 +14,17 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the metadata's records of one node's shards, individually or as a sorted scan. Thread-safe.
  */
 public final class MetadataInventory {
-    /** Consecutive shards, and the first chunk of the next page, which is null at the end. The checksum covers all stored shards of the partition. */
+    /**
+     * Consecutive shards, and the first chunk of the next page, which is null at the end. The
+     * checksum covers all stored shards of the partition.
+     */
     public record Page(List<HeldShard> shards, @Nullable ChunkId next, long checksum) {}
 
     /**
@@ -50,7 +53,9 @@ public final class MetadataInventory {
 
     /** Returns the sum of {@link ShardId#checksum} over the shards that count as stored. */
     long checksum() {
-        return IntStream.range(0, source.partitions()).mapToLong(partition -> source.held(partition, null, 1).checksum()).sum();
+        return IntStream.range(0, source.partitions())
+                .mapToLong(partition -> source.held(partition, null, 1).checksum())
+                .sum();
     }
 
     /** Returns the metadata's record of one shard, if any. */

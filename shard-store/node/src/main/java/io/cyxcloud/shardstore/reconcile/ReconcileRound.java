@@ -1,6 +1,5 @@
 package io.cyxcloud.shardstore.reconcile;
 
-import java.util.concurrent.CompletableFuture;
 import io.cyxcloud.events.chunk.HeldShard;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
@@ -25,6 +24,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,10 +117,12 @@ final class ReconcileRound {
      *     shard has been published
      */
     Outcome run() {
-        scan(false, pair -> {
-            count(pair);
-            return !isUnknown(pair);
-        });
+        scan(
+                false,
+                pair -> {
+                    count(pair);
+                    return !isUnknown(pair);
+                });
         if (isForeign()) {
             throw new ForeignLogException(unknownCount, onDisk);
         }
@@ -133,18 +135,23 @@ final class ReconcileRound {
 
     /**
      * Instead of {@link #run}, reports only what a crash or a recovery can lose: stored shards, and
-     * the acknowledgements of placed shards, which can reach the log after their commit. Equal checksums rule out both.
+     * the acknowledgements of placed shards, which can reach the log after their commit. Equal
+     * checksums rule out both.
      *
      * @return the number of shards that have disappeared
      */
     int reportLost() {
-        if (disks.checksum() != metadata.checksum()) { scan(true, pair -> pair.isUnacknowledged() || hasDisappeared(pair)); }
+        if (disks.checksum() != metadata.checksum()) {
+            LOG.info("disk {}: the metadata has another checksum; comparing the shards", self);
+            scan(true, pair -> pair.isUnacknowledged() || hasDisappeared(pair));
+        }
         return missingPublished;
     }
 
     /**
-     * Returns whether the metadata counts exactly the shards that the disks had at one moment. Later
-     * events are held back, or a busy disk would always be ahead. A race can only cause a false no.
+     * Returns whether the metadata counts exactly the shards that the disks had at one moment.
+     * Later events are held back, or a busy disk would always be ahead. A race can only cause a
+     * false no.
      */
     boolean checksumsAgree() {
         disks.holdEvents(HOLD);
@@ -200,7 +207,12 @@ final class ReconcileRound {
                 candidates.clear();
             }
             // At doubling intervals, because a lasting difference must not keep delaying events.
-            if (endsOnAgreement && scanned >= SCANNED_BEFORE_HOLD && Long.bitCount(scanned) == 1 && checksumsAgree()) { return; }
+            if (endsOnAgreement
+                    && scanned >= SCANNED_BEFORE_HOLD
+                    && Long.bitCount(scanned) == 1
+                    && checksumsAgree()) {
+                return;
+            }
         }
         recheck(candidates);
     }
@@ -239,7 +251,14 @@ final class ReconcileRound {
     /** Like {@link #publishDiskState} for the shards that are still absent, in one round trip. */
     private void publishMissing(List<ShardId> shards) {
         List<ShardId> absent = shards.stream().filter(id -> disks.stat(id).isEmpty()).toList();
-        CompletableFuture.allOf(absent.stream().map(id -> eventSink.publish(new ShardMissing(id, self, REPORTER, clock.millis()))).toArray(CompletableFuture[]::new)).join();
+        CompletableFuture.allOf(
+                        absent.stream()
+                                .map(id ->
+                                        eventSink.publish(
+                                                new ShardMissing(
+                                                        id, self, REPORTER, clock.millis())))
+                                .toArray(CompletableFuture[]::new))
+                .join();
         differing += absent.size();
         missingPublished += absent.size();
         absent.stream().filter(id -> disks.stat(id).isPresent()).forEach(this::publishDiskState);

@@ -98,7 +98,9 @@ public final class Reconciliation implements AutoCloseable {
 
     private void round(boolean trustsChecksums) {
         try {
-if (trustsChecksums && newRound().checksumsAgree()) { return; }
+            if (trustsChecksums && newRound().checksumsAgree()) {
+                return;
+            }
             ReconcileRound.Outcome done = newRound().run();
             if (done.differing() > 0) {
                 LOG.warn(

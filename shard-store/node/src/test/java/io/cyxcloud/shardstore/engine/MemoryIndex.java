@@ -39,7 +39,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
         List<LogPoint> reservations = List.of();
 
-long checksum() { return shards.keySet().stream().mapToLong(ShardId::checksum).sum(); }
+        long checksum() {
+            return shards.keySet().stream().mapToLong(ShardId::checksum).sum();
+        }
 
         State copy() {
             State copy = new State();
@@ -56,8 +58,8 @@ long checksum() { return shards.keySet().stream().mapToLong(ShardId::checksum).s
 
         void apply(IndexChanges changes) {
             long expected = checksum() + changes.checksumChange;
-changes.shards.forEach((shard, entry) -> set(shards, shard, entry));
-assertThat(checksum()).isEqualTo(expected);
+            changes.shards.forEach((shard, entry) -> set(shards, shard, entry));
+            assertThat(checksum()).isEqualTo(expected);
             changes.tombstones.forEach((shard, at) -> set(tombstones, shard, at));
             dead.addAll(changes.deadAdded);
             dead.removeAll(changes.deadRemoved);
@@ -241,6 +243,8 @@ assertThat(checksum()).isEqualTo(expected);
     @Override
     public void close() {}
 
-@Override
-public synchronized long checksum() { return visible.checksum(); }
+    @Override
+    public synchronized long checksum() {
+        return visible.checksum();
+    }
 }

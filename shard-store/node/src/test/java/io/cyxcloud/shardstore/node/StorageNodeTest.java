@@ -19,12 +19,16 @@ import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.shardstore.engine.TestShards;
+import io.cyxcloud.shardstore.engine.api.DeletedShard;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.api.RequestPriority;
+import io.cyxcloud.shardstore.engine.log.LogPoint;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.kafka.HeartbeatSource;
+import io.cyxcloud.shardstore.kafka.ShardPublisher;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -42,6 +46,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -258,6 +263,23 @@ final class StorageNodeTest {
         }
         request.complete(null);
         assertThat(put).succeedsWithin(TIMEOUT);
+    }
+
+    @Test
+    void aHoldDelaysOnlyLaterChangesAndEndsWithAReport() throws IOException {
+        start();
+        var sink = new InMemoryShardEventSink();
+        try (var publisher = new ShardPublisher(ID, sink, InstantSource.fixed(NOW), 100)) {
+            publisher.onDurable(new DeletedShard(TestShards.id(1), 0, new LogPoint(1, 0)));
+            publisher.hold(Duration.ofDays(1));
+            publisher.onDurable(new DeletedShard(TestShards.id(2), 0, new LogPoint(2, 0)));
+            publisher.start(node.disks().engines().getFirst());
+            await().atMost(TIMEOUT).until(() -> sink.events.size() == 1);
+
+            publisher.onCorrupt(TestShards.id(3), "flipped");
+            await().atMost(TIMEOUT).until(() -> sink.events.size() == 3);
+            assertThat(sink.events.getLast().shard()).isEqualTo(TestShards.id(3));
+        }
     }
 
     @Test

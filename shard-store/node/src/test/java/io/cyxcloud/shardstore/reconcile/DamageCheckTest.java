@@ -224,7 +224,7 @@ final class DamageCheckTest {
             byte[] bytes = TestShards.bytes(number);
             assertThat(TestShards.read(engine, number, 0, bytes.length)).isEqualTo(bytes);
         }
-assertThat(engine.checksum()).isEqualTo(new MetadataInventory(node).checksum());
+        assertThat(engine.checksum()).isEqualTo(new MetadataInventory(node).checksum());
         return node.reported.size();
     }
 
@@ -247,11 +247,13 @@ assertThat(engine.checksum()).isEqualTo(new MetadataInventory(node).checksum());
             return engine.verify(shard);
         }
 
-@Override
-public long checksum() { return engine.checksum(); }
+        @Override
+        public long checksum() {
+            return engine.checksum();
+        }
 
-@Override
-public void holdEvents(Duration time) {}
+        @Override
+        public void holdEvents(Duration time) {}
 
         @Override
         public int partitions() {
@@ -265,7 +267,9 @@ public void holdEvents(Duration time) {}
                             .mapToObj(TestShards::id)
                             .sorted(ShardRange.ORDER)
                             .map(id -> new HeldShard(id, ShardState.STORED, false, 0))
-                            .toList(), null, IntStream.range(0, COUNT).mapToLong(i -> TestShards.id(i).checksum()).sum());
+                            .toList(),
+                    null,
+                    IntStream.range(0, COUNT).mapToLong(i -> TestShards.id(i).checksum()).sum());
         }
 
         @Override

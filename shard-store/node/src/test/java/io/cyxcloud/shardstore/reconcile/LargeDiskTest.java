@@ -3,38 +3,38 @@ package io.cyxcloud.shardstore.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.disk.Heartbeat;
-import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.chunk.HeldShard;
-import io.cyxcloud.events.value.ChunkId;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import io.cyxcloud.shardstore.engine.TestShards;
 import io.cyxcloud.events.chunk.ShardEvent;
-import java.util.stream.IntStream;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import io.cyxcloud.shardstore.protocol.ShardStat;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
-import org.jspecify.annotations.Nullable;
-import io.cyxcloud.events.value.StreamId;
-import java.util.List;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.cyxcloud.shardstore.kafka.ShardEventSink;
-import java.nio.file.Path;
-import io.cyxcloud.shardstore.engine.ShardEngine;
-import io.cyxcloud.shardstore.protocol.ShardPage;
-import java.util.UUID;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.TestShards;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
+import io.cyxcloud.shardstore.protocol.ShardPage;
+import io.cyxcloud.shardstore.protocol.ShardRange;
+import io.cyxcloud.shardstore.protocol.ShardStat;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.shardstore.protocol.ShardRange;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the work of the checks on a disk with many shards, all of which the metadata expects. */
 final class LargeDiskTest implements LocalShards, MetadataInventory.Source, ShardEventSink {
@@ -76,19 +76,22 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
 
     @ParameterizedTest
     @CsvSource({"nothing, 15000", "sign, 55000", "damage, 40000"})
-    void verificationResumesAfterARestart(String event, int remaining, @TempDir Path root) throws IOException {
+    void verificationResumesAfterARestart(String event, int remaining, @TempDir Path root)
+            throws IOException {
         try (ShardEngine engine = ShardEngine.open(root, TestShards.CONFIG)) {
             engine.endReplay();
             engine.damage().add();
-            ReconcileSleeper stopping = _ -> {
-                if (verifiedCount == 100 && event.equals("sign")) {
-                    engine.damage().add();
-                } else if (verifiedCount == 31_000) {
-                    throw new ReconcileSleeper.StoppedException();
-                }
-            };
+            ReconcileSleeper stopping =
+                    _ -> {
+                        if (verifiedCount == 100 && event.equals("sign")) {
+                            engine.damage().add();
+                        } else if (verifiedCount == 31_000) {
+                            throw new ReconcileSleeper.StoppedException();
+                        }
+                    };
             var first = new DamageCheck(DISK, List.of(engine), this, List.of(root), this, () -> {});
-            assertThatThrownBy(() -> first.step(() -> 0, stopping)).isInstanceOf(ReconcileSleeper.StoppedException.class);
+            assertThatThrownBy(() -> first.step(() -> 0, stopping))
+                    .isInstanceOf(ReconcileSleeper.StoppedException.class);
             var _ = engine.damage().take();
             Path cursor = root.resolve("verified");
             if (event.equals("damage")) {
@@ -96,7 +99,8 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
             }
 
             verifiedCount = 0;
-            var second = new DamageCheck(DISK, List.of(engine), this, List.of(root), this, () -> {});
+            var second =
+                    new DamageCheck(DISK, List.of(engine), this, List.of(root), this, () -> {});
             for (int step = 0; step < 3; step++) {
                 second.step(() -> 0, _ -> {});
             }
@@ -106,7 +110,15 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
     }
 
     private int reportLost() {
-        return new ReconcileRound(DISK, this, new MetadataInventory(this), this, InstantSource.system(), LIMITS, waits::add).reportLost();
+        return new ReconcileRound(
+                        DISK,
+                        this,
+                        new MetadataInventory(this),
+                        this,
+                        InstantSource.system(),
+                        LIMITS,
+                        waits::add)
+                .reportLost();
     }
 
     private static ShardId id(int number) {
@@ -121,7 +133,11 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
     public ShardPage list(ShardRange range, int countMax) {
         int first = range.after().map(last -> last.chunk().index() + 1).orElse(0);
         int end = Math.min(storedCount, first + countMax);
-        return new ShardPage(IntStream.range(first, end).mapToObj(i -> new ShardPage.Entry(id(i), STAT)).toList(), end < storedCount);
+        return new ShardPage(
+                IntStream.range(first, end)
+                        .mapToObj(i -> new ShardPage.Entry(id(i), STAT))
+                        .toList(),
+                end < storedCount);
     }
 
     @Override
@@ -155,7 +171,12 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
         queryCount++;
         int first = from == null ? 0 : from.index();
         int end = Math.min(COUNT, first + chunksMax);
-        return new MetadataInventory.Page(IntStream.range(first, end).mapToObj(i -> new HeldShard(id(i), ShardState.STORED, false, 0)).toList(), end < COUNT ? id(end).chunk() : null, isBusy && !isHeld ? queryCount : CHECKSUM);
+        return new MetadataInventory.Page(
+                IntStream.range(first, end)
+                        .mapToObj(i -> new HeldShard(id(i), ShardState.STORED, false, 0))
+                        .toList(),
+                end < COUNT ? id(end).chunk() : null,
+                isBusy && !isHeld ? queryCount : CHECKSUM);
     }
 
     @Override

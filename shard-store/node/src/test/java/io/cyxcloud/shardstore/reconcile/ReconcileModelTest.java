@@ -165,12 +165,13 @@ class ReconcileModelTest {
             return stat(shard).orElseThrow(() -> new ShardException(ShardFailure.NOT_FOUND, ""));
         }
 
-@Override
-public long checksum() { return 1; // never that of the metadata
-}
+        @Override
+        public long checksum() {
+            return 1; // never that of the metadata
+        }
 
-@Override
-public void holdEvents(Duration time) {}
+        @Override
+        public void holdEvents(Duration time) {}
 
         @Override
         public int partitions() {
@@ -279,15 +280,15 @@ public void holdEvents(Duration time) {}
         }
     }
 
-@Test
-void lastEventMatchesDiskAfterAMassLoss() {
- long seed = Seeds.next();
- World world = new World(new Random(seed), 800);
- world.disk.clear();
- var _ = world.newRound().reportLost();
- world.quiesce();
- world.assertAgreed(world.reported, "seed " + seed);
-}
+    @Test
+    void lastEventMatchesDiskAfterAMassLoss() {
+        long seed = Seeds.next();
+        World world = new World(new Random(seed), 800);
+        world.disk.clear();
+        var _ = world.newRound().reportLost();
+        world.quiesce();
+        world.assertAgreed(world.reported, "seed " + seed);
+    }
 
     @Test
     void startAcknowledgesPlacedShardsButLeavesOthersForSalvage() {

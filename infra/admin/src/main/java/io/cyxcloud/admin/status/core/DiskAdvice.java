@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.status.core;
 
-import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
@@ -38,9 +37,7 @@ public final class DiskAdvice {
 
     /** Returns why the loss of one more disk could lose data or the log's quorum. */
     static Optional<String> obstacle(
-            ClusterMap map,
-            @Nullable RedundancySummary chunks,
-            @Nullable LogRedundancy log) {
+            ClusterMap map, @Nullable RedundancySummary chunks, @Nullable LogRedundancy log) {
         if (chunks == null || log == null) {
             return Optional.of("the redundancy is unknown");
         }

@@ -16,8 +16,7 @@ import java.util.TreeMap;
  * @param recounting whether some chunks are omitted, or may have fewer shards than counted
  */
 public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean recounting) {
-    static final String RECOUNTING =
-            "the chunks are still being counted";
+    static final String RECOUNTING = "the chunks are still being counted";
 
     /**
      * The chunk counts of one storage class in one scheme and region.

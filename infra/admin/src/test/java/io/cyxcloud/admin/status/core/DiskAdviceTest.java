@@ -28,15 +28,14 @@ class DiskAdviceTest {
         assertThat(obstacle(true, 2, 3, 3)).contains(RedundancySummary.RECOUNTING);
         assertThat(obstacle(false, 2, 2, 3)).contains("repair has not finished");
         assertThat(obstacle(false, 0, 1, 3)).contains("some data has no redundancy");
-        assertThat(obstacle(false, 2, 3, 2)).contains("the log has fewer than three replicas in sync");
+        assertThat(obstacle(false, 2, 3, 2))
+                .contains("the log has fewer than three replicas in sync");
     }
 
     @Test
     void theNextDiskWaitsForADiskThatDoesNotRespond() {
         var map = new ClusterMap(1, List.of(disk("m1-d1", DiskHealth.DEGRADED, null)));
-        assertThat(
-                        DiskAdvice.obstacle(
-                                map, RedundancySummary.of(List.of(), 0, false), log(3)))
+        assertThat(DiskAdvice.obstacle(map, RedundancySummary.of(List.of(), 0, false), log(3)))
                 .contains("m1-d1 has a disk problem");
     }
 
@@ -50,9 +49,7 @@ class DiskAdviceTest {
         var count =
                 new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of());
         return DiskAdvice.obstacle(
-                map,
-                RedundancySummary.of(List.of(count), 0, isRecounting),
-                log(replicaCount));
+                map, RedundancySummary.of(List.of(count), 0, isRecounting), log(replicaCount));
     }
 
     private static DiskInfo disk(String disk, DiskHealth health, @Nullable AdminState state) {

@@ -470,7 +470,8 @@ public sealed interface MetadataQuery {
     /**
      * Requests the partition's chunk counts by health.
      *
-     * @param disks the disks with their locations and failures; if empty, those that the partition knows apply
+     * @param disks the disks with their locations and failures; if empty, those that the partition
+     *     knows apply
      */
     record FindChunkCounts(int partition, List<DiskInfo> disks) implements MetadataQuery {
         @Override

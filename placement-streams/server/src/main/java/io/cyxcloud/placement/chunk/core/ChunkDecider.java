@@ -124,7 +124,8 @@ public record ChunkDecider(
                 ChunkHealthEvaluator.surplusCopies(row, unavailable),
                 row.holders().stream()
                         .filter(holder -> holder.retired() && unavailable.isStable(holder.disk()))
-                        .toList(), row);
+                        .toList(),
+                row);
     }
 
     private StreamRow streamAfter(
@@ -150,7 +151,8 @@ public record ChunkDecider(
             return new ChunkDecision(chunk, null, stream, List.of(), List.of(), deletions, before);
         }
         List<ShardHolder> surplus = ChunkHealthEvaluator.surplusCopies(row, unavailable);
-        return new ChunkDecision(chunk, row, stream, transition.events(), surplus, deletions, before);
+        return new ChunkDecision(
+                chunk, row, stream, transition.events(), surplus, deletions, before);
     }
 
     /** Returns whether an event for an unknown chunk requires creating a row. */

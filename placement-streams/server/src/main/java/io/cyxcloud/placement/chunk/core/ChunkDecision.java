@@ -25,7 +25,8 @@ public record ChunkDecision(
         @Nullable StreamChange stream,
         List<ChunkEvent> events,
         List<ShardHolder> surplus,
-        List<ShardHolder> deletions, @Nullable ChunkRow before) {
+        List<ShardHolder> deletions,
+        @Nullable ChunkRow before) {
     /**
      * A change to a stream's row.
      *

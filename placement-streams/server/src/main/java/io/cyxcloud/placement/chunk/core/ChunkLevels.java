@@ -66,7 +66,9 @@ public final class ChunkLevels {
         return (level & AWAITED) != 0;
     }
 
-    /** Returns whether the chunks of a level are unreadable, and their disks have dropped copies. */
+    /**
+     * Returns whether the chunks of a level are unreadable, and their disks have dropped copies.
+     */
     public static boolean isErased(long level) {
         return (level & ERASED) != 0;
     }

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.chunk.core;
 
-import java.util.function.LongPredicate;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -10,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,11 @@ public final class ChunkTally {
 
     /** Removes the degraded chunks of some levels, and returns whether there were any. */
     public boolean removeDegraded(LongPredicate levels) {
-        return sums.keySet().removeIf(group -> levels.test(group.level()) && ChunkLevels.count(group.coding(), group.level(), 0, 0).isDegraded());
+        return sums.keySet()
+                .removeIf(group ->
+                        levels.test(group.level())
+                                && ChunkLevels.count(group.coding(), group.level(), 0, 0)
+                                        .isDegraded());
     }
 
     public void add(ChunkCoding coding, long level, Sum sum) {

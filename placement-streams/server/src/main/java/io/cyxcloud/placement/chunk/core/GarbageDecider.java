@@ -153,7 +153,8 @@ public record GarbageDecider(
                             null,
                             isFirstPass ? List.of(new ChunkReleased(id)) : List.of(),
                             List.of(),
-                            chunk.row().holders(), null));
+                            chunk.row().holders(),
+                            null));
         }
         int cost = Math.max(1, chunks.size());
         if (chunks.size() == countMax) {

@@ -55,7 +55,8 @@ public final class GenerationDecider {
         }
         var change = new StreamChange(before, StreamFold.withNextDueTime(after, limits));
         decisions.add(
-                new ChunkDecision(event.chunk(), null, change, List.of(), List.of(), List.of(), null));
+                new ChunkDecision(
+                        event.chunk(), null, change, List.of(), List.of(), List.of(), null));
         return decisions;
     }
 

@@ -9,7 +9,6 @@ import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import java.nio.ByteBuffer;
-import java.util.UUID;
 
 /**
  * The checksum of the references and releases that a chunk partition has received from one object

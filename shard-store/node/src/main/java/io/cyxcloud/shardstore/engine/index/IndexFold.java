@@ -105,7 +105,7 @@ public final class IndexFold {
         Optional<IndexEntry> live = find(shard);
         if (live.isPresent()) {
             markDead(shard, live.get());
-changes.checksumChange -= shard.checksum();
+            changes.checksumChange -= shard.checksum();
             changes.pendingWipes.put(shard, true);
         }
         before.ifPresent(deleted -> dropTombstone(shard, deleted));

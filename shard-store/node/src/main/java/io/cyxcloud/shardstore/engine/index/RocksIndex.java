@@ -243,8 +243,10 @@ public final class RocksIndex implements ShardIndex {
         return shards;
     }
 
-@Override
-public long checksum() { return value(IndexKeys.CHECKSUM).map(IndexKeys::number).orElse(0L); }
+    @Override
+    public long checksum() {
+        return value(IndexKeys.CHECKSUM).map(IndexKeys::number).orElse(0L);
+    }
 
     @Override
     public void apply(IndexChanges changes) {
@@ -275,7 +277,10 @@ public long checksum() { return value(IndexKeys.CHECKSUM).map(IndexKeys::number)
                 byte[] key = IndexKeys.obsolete(change.getKey());
                 set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
             }
-if (changes.checksumChange != 0) { batch.put(IndexKeys.CHECKSUM, IndexKeys.encode(checksum() + changes.checksumChange)); }
+            if (changes.checksumChange != 0) {
+                batch.put(
+                        IndexKeys.CHECKSUM, IndexKeys.encode(checksum() + changes.checksumChange));
+            }
             if (changes.checkpoint != null) {
                 batch.put(
                         IndexKeys.CHECKPOINT,
