@@ -19,7 +19,6 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.ChunkCoding;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -29,6 +28,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindClones;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CloneSpaceResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ClonesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.CodedStreamsResponse;
@@ -360,11 +360,8 @@ public interface Metadata extends AutoCloseable {
         return StreamId.pinned(random, Math.min(objectPartitions(), chunkPartitions()));
     }
 
-    /**
-     * Returns the chunks of one chunk partition, counted by coding and health. After a change of
-     * the disks, some may still be counted as before it.
-     */
-    List<ChunkCount> chunkCounts(int partition);
+    /** Returns the chunks of one chunk partition, counted by coding and health. */
+    ChunkCountsResponse chunkCounts(int partition);
 
     /**
      * Returns a page of one chunk partition's streams that have a chunk of this coding. It may lag

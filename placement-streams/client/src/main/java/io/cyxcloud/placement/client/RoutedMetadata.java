@@ -29,7 +29,6 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
 import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.ChunkCoding;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.DeletedVersion;
 import io.cyxcloud.placement.api.query.ListQuery;
@@ -588,9 +587,9 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public List<ChunkCount> chunkCounts(int partition) {
+    public ChunkCountsResponse chunkCounts(int partition) {
         var query = new FindChunkCounts(partition, List.of());
-        return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline)).counts();
+        return client.query(query, ChunkCountsResponse.class, Deadline.in(deadline));
     }
 
     @Override

@@ -89,10 +89,11 @@ public final class StateCounts implements AutoCloseable {
      *     respond within the deadline
      */
     public StoredSize objects(int partitionCount) {
-        return queryAllPartitions(partitionCount, FindObjectCounts::new, StoredSizeResponse.class)
-                .stream()
-                .map(StoredSizeResponse::size)
-                .reduce(StoredSize.NONE, StoredSize::plus);
+        return sum(
+                partitionCount,
+                FindObjectCounts::new,
+                StoredSizeResponse.class,
+                StoredSizeResponse::size);
     }
 
     /**
@@ -100,30 +101,31 @@ public final class StateCounts implements AutoCloseable {
      */
     public long backlog(MetadataTable table, int partitionCount) {
         return sum(
-                partitionCount,
-                partition -> new FindBacklog(table, partition),
-                StoredSizeResponse.class,
-                StoredSizeResponse::size);
+                        partitionCount,
+                        partition -> new FindBacklog(table, partition),
+                        StoredSizeResponse.class,
+                        StoredSizeResponse::size)
+                .objectCount();
     }
 
     /** Returns the number of versions that await replication. Fails as {@link #objects} does. */
     public long unreplicated(BucketId bucket, int partitionCount) {
         return sum(
-                partitionCount,
-                partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
-                UnreplicatedResponse.class,
-                UnreplicatedResponse::total);
+                        partitionCount,
+                        partition -> new FindUnreplicated(partition, bucket, Bytes.EMPTY, 1),
+                        UnreplicatedResponse.class,
+                        UnreplicatedResponse::total)
+                .objectCount();
     }
 
-    private <A extends MetadataResponse> long sum(
+    private <A extends MetadataResponse> StoredSize sum(
             int partitionCount,
             IntFunction<MetadataQuery> query,
             Class<A> type,
             Function<A, StoredSize> size) {
         return queryAllPartitions(partitionCount, query, type).stream()
                 .map(size)
-                .mapToLong(StoredSize::objectCount)
-                .sum();
+                .reduce(StoredSize.NONE, StoredSize::plus);
     }
 
     /** Returns the first object partition's layout, which has the cluster's partition count. */

@@ -23,6 +23,7 @@ import io.cyxcloud.shardstore.reconcile.LocalShards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -235,6 +236,16 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     @Override
     public ShardStat verify(ShardId id) {
         return source(id).verify(id);
+    }
+
+    @Override
+    public long checksum() {
+        return activeDisks().stream().mapToLong(disk -> disk.engine().checksum()).sum();
+    }
+
+    @Override
+    public void holdEvents(Duration time) {
+        disks.forEach(disk -> disk.publisher().hold(time));
     }
 
     @Override

@@ -224,6 +224,7 @@ final class DamageCheckTest {
             byte[] bytes = TestShards.bytes(number);
             assertThat(TestShards.read(engine, number, 0, bytes.length)).isEqualTo(bytes);
         }
+        assertThat(engine.checksum()).isEqualTo(new MetadataInventory(node).checksum());
         return node.reported.size();
     }
 
@@ -247,6 +248,14 @@ final class DamageCheckTest {
         }
 
         @Override
+        public long checksum() {
+            return engine.checksum();
+        }
+
+        @Override
+        public void holdEvents(Duration time) {}
+
+        @Override
         public int partitions() {
             return 1;
         }
@@ -259,7 +268,8 @@ final class DamageCheckTest {
                             .sorted(ShardRange.ORDER)
                             .map(id -> new HeldShard(id, ShardState.STORED, false, 0))
                             .toList(),
-                    null);
+                    null,
+                    IntStream.range(0, COUNT).mapToLong(i -> TestShards.id(i).checksum()).sum());
         }
 
         @Override

@@ -166,6 +166,14 @@ class ReconcileModelTest {
         }
 
         @Override
+        public long checksum() {
+            return 1; // never that of the metadata
+        }
+
+        @Override
+        public void holdEvents(Duration time) {}
+
+        @Override
         public int partitions() {
             return PARTITIONS;
         }
@@ -188,7 +196,7 @@ class ReconcileModelTest {
                     continue;
                 }
                 if (!chunk.equals(last) && chunks-- == 0) {
-                    return new MetadataInventory.Page(page, chunk);
+                    return new MetadataInventory.Page(page, chunk, 0);
                 }
                 last = chunk;
                 page.add(
@@ -196,7 +204,7 @@ class ReconcileModelTest {
                                 row.getKey(), row.getValue(), released.contains(stream), SIZE));
             }
             simulateActivity();
-            return new MetadataInventory.Page(page, null);
+            return new MetadataInventory.Page(page, null, 0);
         }
 
         @Override
@@ -270,6 +278,16 @@ class ReconcileModelTest {
                     .as("differences left, seed %d", seed + i)
                     .isZero();
         }
+    }
+
+    @Test
+    void lastEventMatchesDiskAfterAMassLoss() {
+        long seed = Seeds.next();
+        World world = new World(new Random(seed), 800);
+        world.disk.clear();
+        var _ = world.newRound().reportLost();
+        world.quiesce();
+        world.assertAgreed(world.reported, "seed " + seed);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.status.core;
 
-import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
@@ -10,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Advises the operator of a cluster of servers on pulling a disk. All methods are pure. */
 public final class DiskAdvice {
-    /** The time within which chunk partitions normally learn of a removed disk. */
-    private static final long BROADCAST_MS = 5_000;
-
     private static final int LOG_REPLICAS_MIN = 3;
 
     private DiskAdvice() {}
@@ -26,7 +22,7 @@ public final class DiskAdvice {
             return Optional.empty();
         }
         return Optional.of(
-                obstacle(status.map(), status.redundancy(), status.logReplicas(), status.atMs())
+                obstacle(status.map(), status.redundancy(), status.logReplicas())
                         .or(() -> status.findings().reasons().stream().findFirst())
                         .or(() ->
                                 status.disks().stream()
@@ -41,10 +37,7 @@ public final class DiskAdvice {
 
     /** Returns why the loss of one more disk could lose data or the log's quorum. */
     static Optional<String> obstacle(
-            ClusterMap map,
-            @Nullable RedundancySummary chunks,
-            @Nullable LogRedundancy log,
-            long nowMs) {
+            ClusterMap map, @Nullable RedundancySummary chunks, @Nullable LogRedundancy log) {
         if (chunks == null || log == null) {
             return Optional.of("the redundancy is unknown");
         }
@@ -55,12 +48,6 @@ public final class DiskAdvice {
             // Its shards still count as available, although its disk may be gone.
             if (disk.health() == DiskHealth.DEGRADED && !disk.full()) {
                 return Optional.of(disk.id() + " has a disk problem");
-            }
-            AdminState state = disk.adminState();
-            if (disk.health() == DiskHealth.OFFLINE
-                    && state != null
-                    && state.atMs() + BROADCAST_MS > nowMs - chunks.ageMs()) {
-                return Optional.of("the shards have not been counted since " + disk.id() + " left");
             }
         }
         if (chunks.recounting()) {

@@ -144,8 +144,9 @@ public sealed interface MetadataResponse {
      * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard
      *     index
      * @param next first chunk of the next page; null on the last page
+     * @param checksum the checksum of all of the partition's shards that are stored on the disk
      */
-    record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next)
+    record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next, long checksum)
             implements MetadataResponse {
         public HeldShardsResponse {
             shards = List.copyOf(shards);
@@ -215,8 +216,7 @@ public sealed interface MetadataResponse {
     /**
      * The chunk counts of a partition, grouped by health.
      *
-     * @param recounting whether some chunks are still counted as before a disk failed, returned or
-     *     moved
+     * @param recounting whether some chunks are omitted, or may have fewer shards than counted
      */
     record ChunkCountsResponse(List<ChunkCount> counts, boolean recounting)
             implements MetadataResponse {

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.chunk.core;
 
+import static io.cyxcloud.events.value.SplitMix.mix;
+
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.chunk.StreamEvent.PackReferenced;
@@ -7,7 +9,6 @@ import io.cyxcloud.events.chunk.StreamEvent.PackReleased;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import java.nio.ByteBuffer;
-import java.util.UUID;
 
 /**
  * The checksum of the references and releases that a chunk partition has received from one object
@@ -93,16 +94,5 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
             return Comparison.OUTDATED;
         }
         return watermark.checksum() == sum ? Comparison.MATCHES : Comparison.DIFFERS;
-    }
-
-    private static long mix(long hash, UUID id) {
-        return mix(mix(hash ^ id.getMostSignificantBits()) ^ id.getLeastSignificantBits());
-    }
-
-    /** The SplitMix64 finalizer (Steele, Lea and Flood, OOPSLA 2014). */
-    private static long mix(long value) {
-        long mixed = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
-        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
-        return mixed ^ (mixed >>> 31);
     }
 }

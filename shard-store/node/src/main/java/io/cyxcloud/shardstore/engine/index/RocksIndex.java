@@ -244,6 +244,11 @@ public final class RocksIndex implements ShardIndex {
     }
 
     @Override
+    public long checksum() {
+        return value(IndexKeys.CHECKSUM).map(IndexKeys::number).orElse(0L);
+    }
+
+    @Override
     public void apply(IndexChanges changes) {
         try (WriteBatch batch = new WriteBatch()) {
             for (var change : changes.shards.entrySet()) {
@@ -271,6 +276,10 @@ public final class RocksIndex implements ShardIndex {
             for (var change : changes.obsolete.entrySet()) {
                 byte[] key = IndexKeys.obsolete(change.getKey());
                 set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
+            }
+            if (changes.checksumChange != 0) {
+                batch.put(
+                        IndexKeys.CHECKSUM, IndexKeys.encode(checksum() + changes.checksumChange));
             }
             if (changes.checkpoint != null) {
                 batch.put(
