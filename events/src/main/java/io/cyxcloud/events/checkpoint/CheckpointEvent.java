@@ -15,6 +15,24 @@ public sealed interface CheckpointEvent {
     record CheckpointRequested(boolean truncate) implements CheckpointEvent {}
 
     /**
+     * Asks the owners of partitions for their images. The next request or stage withdraws it.
+     *
+     * @param parent the checkpoint whose images are continued; 0 for none
+     * @param mode what happens to the parent's files
+     */
+    record ImagesRequested(
+            String log, long checkpoint, long parent, String mode, List<ImageCut> cuts)
+            implements CheckpointEvent {
+        public ImagesRequested {
+            cuts = List.copyOf(cuts);
+        }
+    }
+
+    /** An owner has written and verified an image, which a backup file describes. */
+    record ImageWritten(String log, long checkpoint, ImageCut cut, String file)
+            implements CheckpointEvent {}
+
+    /**
      * The leader's status. The next leader continues from the last one.
      *
      * @param activity the work in progress, for operators; empty if there is none
@@ -28,6 +46,8 @@ public sealed interface CheckpointEvent {
      * @param purgedBeforeMs objects removed before this time are in no record or backup file
      * @param failure why the last attempt failed; empty if it succeeded
      * @param failingSinceMs the first of the consecutive failures; 0 if there is none
+     * @param scrubbedMs the shared files that were due before this time have been read; 0 if
+     *     unknown
      */
     record CheckpointStatus(
             long atMs,
@@ -42,11 +62,12 @@ public sealed interface CheckpointEvent {
             long logBytesMax,
             long purgedBeforeMs,
             String failure,
-            long failingSinceMs)
+            long failingSinceMs,
+            long scrubbedMs)
             implements CheckpointEvent {
         /** The status of a log that never had a leader. */
         public static final CheckpointStatus NONE =
-                new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0);
+                new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0, 0);
 
         /** Outlasts the restart of a disk or a broker. */
         private static final long FAILING_MS_MAX = 5 * 60_000;
@@ -74,7 +95,8 @@ public sealed interface CheckpointEvent {
                                     logBytesMax,
                                     purgedBeforeMs,
                                     failure,
-                                    failingSinceMs));
+                                    failingSinceMs,
+                                    earlier.scrubbedMs));
         }
 
         /** Returns the conditions that need an operator. */

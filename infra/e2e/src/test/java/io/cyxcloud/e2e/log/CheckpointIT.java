@@ -19,6 +19,7 @@ import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
+import io.cyxcloud.events.checkpoint.ImageCut;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventTail;
@@ -54,7 +55,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -112,6 +116,7 @@ class CheckpointIT {
                                 files,
                                 directory.resolve("sort"),
                                 this::scanSavedImage,
+                                _ -> true,
                                 _ -> {});
                 backup = new LogBackup(files, new LogIdentity(process.kafka(), admin).current());
                 offsets = new CausalEndOffsets(admin);
@@ -125,6 +130,7 @@ class CheckpointIT {
                 replacesBothCheckpoints();
                 fencesAFormerLeader();
                 assertNoChunkWasReportedLost();
+                sharesTheImagesWithTheirOwner();
                 purgesOnRequest();
             }
         }
@@ -259,6 +265,40 @@ class CheckpointIT {
         assertRecoverable();
     }
 
+    private void sharesTheImagesWithTheirOwner() throws Exception {
+        LongAdder ownerBytes = new LongAdder();
+        CheckpointContext owner = instance(cut -> cut.partition() == 1, ownerBytes::add);
+        try (var loop = new CheckpointLoop(owner, () -> false).start(List.of());
+                CheckpointLeader leader =
+                        new CheckpointLeader(
+                                instance(owner.isOwn().negate(), _ -> {}), () -> true, _ -> {})) {
+            change("shared");
+            await().pollInSameThread()
+                    .atMost(WAIT_MAX)
+                    .until(() -> {
+                        leader.checkpoint();
+                        loop.awaitEarlierWrites();
+                        return ownerBytes.sum() > 0;
+                    });
+            String late = backup.add(1, new byte[1], 1).name();
+            leader.deleteLateFiles();
+            assertThat(backup.files().list("data/")).doesNotContain(late);
+        }
+        assertRecoverable();
+    }
+
+    private CheckpointContext instance(Predicate<ImageCut> isOwn, LongConsumer writtenBytes) {
+        return new CheckpointContext(
+                context.config(),
+                context.kafka(),
+                context.log(),
+                context.files(),
+                context.tempDirectory(),
+                LiveRows.NONE,
+                isOwn,
+                writtenBytes);
+    }
+
     private void purgesOnRequest() throws Exception {
         change("purged");
         Map<TopicPartition, Long> ends = offsets.snapshot();
@@ -267,7 +307,7 @@ class CheckpointIT {
         List<String> before = context.files().list("logs/");
         long startMs = System.currentTimeMillis();
         String output;
-        try (CheckpointLoop _ = CheckpointLoop.start(context, () -> true, List.of())) {
+        try (CheckpointLoop _ = new CheckpointLoop(context, () -> true).start(List.of())) {
             output = command("log", "checkpoint", "--truncate", "--timeout", "300");
         }
         assertThat(output).contains("archiving events", "truncating the log", "recovery point");

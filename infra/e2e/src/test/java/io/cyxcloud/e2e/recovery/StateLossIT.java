@@ -119,17 +119,18 @@ class StateLossIT {
         try (ProcessContext process = ProcessContext.connect(config, true, _ -> {});
                 ClusterFiles files = ClusterFiles.open(config, process, process.metadata(config));
                 CheckpointLoop _ =
-                        CheckpointLoop.start(
-                                new CheckpointContext(
-                                        config.log(),
-                                        process.kafka(),
-                                        process.foregroundLog(),
-                                        files,
-                                        sortDir,
-                                        LiveRows.NONE,
-                                        _ -> {}),
-                                () -> true,
-                                List.of());
+                        new CheckpointLoop(
+                                        new CheckpointContext(
+                                                config.log(),
+                                                process.kafka(),
+                                                process.foregroundLog(),
+                                                files,
+                                                sortDir,
+                                                LiveRows.NONE,
+                                                _ -> true,
+                                                _ -> {}),
+                                        () -> true)
+                                .start(List.of());
                 LogReader reader = new LogReader(cluster.kafka(), Map.of())) {
             String data = cluster.directory().toString();
             var _ = stdout("log", "checkpoint", "--truncate", "--timeout", "300", "--data", data);

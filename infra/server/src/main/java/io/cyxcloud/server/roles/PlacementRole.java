@@ -84,7 +84,9 @@ final class PlacementRole {
                         files,
                         config.machine().metadataDir().resolve("sort"),
                         service.liveRows(),
+                        cut -> service.owns(cut.store(), cut.partition()),
                         CheckpointMeters.written(parts.add(context.meters())));
+        CheckpointLoop loop = new CheckpointLoop(checkpoints, service::isLeader);
         StorePurgeAgent agent =
                 parts.add(
                         new StorePurgeAgent(
@@ -93,15 +95,17 @@ final class PlacementRole {
                                 name,
                                 config.machine().metadataDir(),
                                 config.history().purgeDeadline(),
-                                service::purgeStores,
+                                () -> {
+                                    loop.awaitEarlierWrites();
+                                    service.purgeStores();
+                                },
                                 context::staleCopy));
         List<LeaderTask> tasks =
                 List.of(
                         new PurgeTask(config, context, agent),
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
-        CheckpointLoop loop =
-                parts.add(CheckpointLoop.start(checkpoints, service::isLeader, tasks));
+        parts.add(loop.start(tasks));
         CheckpointMeters.watch(parts.add(context.meters()), loop::status);
     }
 

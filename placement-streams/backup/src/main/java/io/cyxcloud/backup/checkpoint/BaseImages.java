@@ -63,10 +63,7 @@ final class BaseImages {
             for (TopicPartition changelog : topics.changelogOf(kind)) {
                 int partition = changelog.partition();
                 long beginning = beginnings.getOrDefault(changelog, 0L);
-                StoreImage image =
-                        Optional.ofNullable(previous)
-                                .flatMap(manifest -> manifest.image(kind.store(), partition))
-                                .orElse(new StoreImage(kind.store(), partition, 0, List.of()));
+                StoreImage image = in(previous, kind.store(), partition);
                 images.put(
                         changelog,
                         image.changelogOffset() < beginning
@@ -75,6 +72,13 @@ final class BaseImages {
             }
         }
         return images;
+    }
+
+    /** Returns a partition's image in a checkpoint, or else an empty one. */
+    static StoreImage in(@Nullable CheckpointManifest checkpoint, String store, int partition) {
+        return Optional.ofNullable(checkpoint)
+                .flatMap(manifest -> manifest.image(store, partition))
+                .orElse(new StoreImage(store, partition, 0, List.of()));
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -37,6 +38,9 @@ final class CheckpointCycle {
 
     private static final Duration PURGE_FOLD_WAIT = Duration.ofMinutes(2);
     private static final Duration EXPIRE_INTERVAL_MAX = Duration.ofHours(1);
+
+    /** Fewer records are not worth another archive file for each partition. */
+    private static final long UNARCHIVED_COMMANDS_MAX = 4_000;
 
     private final CheckpointContext context;
     private final CheckpointSchedule schedule;
@@ -143,6 +147,20 @@ final class CheckpointCycle {
         return deleted;
     }
 
+    /** See {@link CheckpointLeader#deleteLateFiles}. */
+    void deleteLateFiles() throws IOException, InterruptedException {
+        verified.refresh(progress);
+        if (verified.kept().isEmpty()) {
+            throw new OperatorException("a checkpoint must be replaced before files are deleted");
+        }
+        truncation.repeatDeletion();
+        var _ = removeObsolete(false, true);
+    }
+
+    VerifiedCheckpoints verified() {
+        return verified;
+    }
+
     long logBytes() {
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -208,7 +226,7 @@ final class CheckpointCycle {
         }
 
         progress.enter(CheckpointStage.ARCHIVE);
-        archive(topics.archived());
+        archiveAll();
 
         progress.enter(CheckpointStage.CUT);
         CheckpointManifest parent = newest().orElse(null);
@@ -224,6 +242,7 @@ final class CheckpointCycle {
         try (var files = new CheckpointFiles(context, backup, topics, step, cuts, progress)) {
             progress.enter(CheckpointStage.FILES);
             manifest = files.write(parent, mode(current, cuts), base, archived);
+            verified.trust(files.verified());
         } catch (OperatorException e) {
             verified.distrust(); // The base may have been damaged since it was verified.
             throw e;
@@ -238,12 +257,27 @@ final class CheckpointCycle {
         abandoned = 0;
         verified.add(backup.add(manifest));
         grownBytes -= grownBefore;
-        LOG.info("Wrote checkpoint {} in {} files", manifest.number(), manifest.files().size());
+        logSizes(manifest);
 
         progress.enter(CheckpointStage.COVER);
         cover();
         verified.refresh(progress);
         return rolled;
+    }
+
+    private static void logSizes(CheckpointManifest manifest) {
+        Map<Boolean, Long> byShared =
+                LogBackup.addedBy(manifest).stream()
+                        .collect(
+                                Collectors.partitioningBy(
+                                        BackupFile::shared,
+                                        Collectors.summingLong(BackupFile::sizeBytes)));
+        LOG.info(
+                "Wrote checkpoint {}: {} bytes twice and {} once, of which {} are log records",
+                manifest.number(),
+                byShared.get(true),
+                byShared.get(false),
+                manifest.records().stream().mapToLong(BackupFile::sizeBytes).sum());
     }
 
     private ImageWriter.Mode mode(boolean mustErase, Cuts cuts) throws IOException {
@@ -261,6 +295,30 @@ final class CheckpointCycle {
             backup.deleteData(abandoned);
             abandoned = 0;
         }
+    }
+
+    /**
+     * The checkpoint must copy the records that arrive meanwhile, with their inline bodies. So this
+     * repeats for as long as a round halves them.
+     */
+    private void archiveAll() throws IOException, InterruptedException {
+        long before;
+        long left = Long.MAX_VALUE;
+        do {
+            before = left;
+            archive(topics.archived());
+            left =
+                    topics
+                            .offsets()
+                            .endOffsets(
+                                    topics.of(Topics.OBJECT_COMMANDS),
+                                    IsolationLevel.READ_COMMITTED)
+                            .entrySet()
+                            .stream()
+                            .mapToLong(
+                                    end -> end.getValue() - archived.getOrDefault(end.getKey(), 0L))
+                            .sum();
+        } while (left > UNARCHIVED_COMMANDS_MAX && left < before / 2);
     }
 
     private void archive(List<TopicPartition> partitions) throws IOException, InterruptedException {

@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.backup.checkpoint.ImageBatch.Task;
+import io.cyxcloud.backup.checkpoint.ImageBatch.Written;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogExport;
 import io.cyxcloud.backup.format.Offsets;
@@ -21,7 +23,6 @@ import io.cyxcloud.placement.runtime.RecordAnchor;
 import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.repair.RepairService;
 import io.cyxcloud.repair.streams.RepairTopology;
-import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,19 +33,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the data files of one checkpoint. Blocking and not thread-safe. */
 final class CheckpointFiles implements AutoCloseable {
-    private record Source(
-            StoreImage base, TopicPartition changelog, long cut, Consumer<Change> observer) {}
-
     private final CheckpointContext context;
     private final LogBackup backup;
     private final TruncatedTopics topics;
@@ -52,7 +47,8 @@ final class CheckpointFiles implements AutoCloseable {
     private final Cuts cuts;
     private final Progress progress;
     private final LogReader reader;
-    private final Map<TopicPartition, RecordAnchor> anchors = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, RecordAnchor> anchors = new HashMap<>();
+    private Set<BackupFile> verified = Set.of();
 
     /** Prepares a checkpoint whose step was written after the cuts were taken. */
     CheckpointFiles(
@@ -85,7 +81,7 @@ final class CheckpointFiles implements AutoCloseable {
             Map<TopicPartition, StoreImage> base,
             Map<TopicPartition, Long> archived)
             throws IOException, InterruptedException {
-        List<StoreImage> images = writeImages(base, mode);
+        List<StoreImage> images = writeImages(parent, base, mode);
         Map<TopicPartition, Long> ends = Offsets.byPartition(step.endOffsets());
         Map<TopicPartition, Long> starts = startOffsets(archived, ends);
         Map<String, Map<String, List<Long>>> groups = new HashMap<>();
@@ -106,50 +102,47 @@ final class CheckpointFiles implements AutoCloseable {
                 groups);
     }
 
+    /** Returns the files that other instances have read back during {@link #write}. */
+    Set<BackupFile> verified() {
+        return verified;
+    }
+
     @Override
     public void close() {
         reader.close();
     }
 
     private List<StoreImage> writeImages(
-            Map<TopicPartition, StoreImage> base, ImageWriter.Mode mode)
+            @Nullable CheckpointManifest parent,
+            Map<TopicPartition, StoreImage> base,
+            ImageWriter.Mode mode)
             throws IOException, InterruptedException {
-        BlockingQueue<LogReader> idle = new LinkedBlockingQueue<>(List.of(reader));
-        Workers.Work<Source, StoreImage> work =
-                (source, worker) -> {
-                    try (var writer =
-                            new ImageWriter(
-                                    backup,
-                                    source.base,
-                                    context.tempDirectory(),
-                                    step.number(),
-                                    worker)) {
-                        LogReader own = idle.remove();
-                        try {
-                            writer.read(own, source.changelog, source.cut);
-                        } finally {
-                            idle.add(own);
-                        }
-                        return writer.write(source.cut, mode, source.observer);
-                    }
-                };
-        try (CloseableStack readers = new CloseableStack()) {
-            while (idle.size() < Workers.THREAD_COUNT) {
-                idle.add(readers.add(LogExport.reader(context.kafka())));
+        var batch = new ImageBatch(backup, step.number(), mode, context.imageResources());
+        var collector = new ImageCollector(batch, parent, progress);
+        List<Written> images =
+                collector.collect(
+                        tasks(base),
+                        context.isOwn().or(cut -> cut.store().equals(RepairTopology.REPAIR_STORE)),
+                        context::openChannel,
+                        ImageCollector.WAIT_MIN);
+        verified = collector.verified();
+        for (AggregateKind kind : TruncatedTopics.stores()) {
+            for (Written one : images) {
+                if (one.image().store().equals(kind.store())) {
+                    one.positions().forEach(row -> addAnchor(kind, one.image().partition(), row));
+                }
             }
-            return Workers.map(sources(base), progress, work);
         }
+        return images.stream().map(Written::image).toList();
     }
 
-    private List<Source> sources(Map<TopicPartition, StoreImage> base) throws InterruptedException {
-        List<Source> sources = new ArrayList<>();
+    private List<Task> tasks(Map<TopicPartition, StoreImage> base) throws InterruptedException {
+        List<Task> tasks = new ArrayList<>();
         for (AggregateKind kind : TruncatedTopics.stores()) {
             for (TopicPartition changelog : topics.changelogOf(kind)) {
-                int partition = changelog.partition();
                 StoreImage before = Objects.requireNonNull(base.get(changelog));
                 long cut = Objects.requireNonNull(cuts.changelogs().get(changelog));
-                sources.add(
-                        new Source(before, changelog, cut, row -> addAnchor(kind, partition, row)));
+                tasks.add(new Task(before, changelog, cut));
             }
         }
         // The repair changelog is compacted, so it is complete from its beginning.
@@ -162,9 +155,9 @@ final class CheckpointFiles implements AutoCloseable {
                             changelog.partition(),
                             first.getValue(),
                             List.of());
-            sources.add(new Source(empty, changelog, cut, _ -> {}));
+            tasks.add(new Task(empty, changelog, cut));
         }
-        return sources;
+        return tasks;
     }
 
     private void addAnchor(AggregateKind kind, int partition, Change row) {

@@ -89,6 +89,7 @@ public final class CheckpointLeader implements AutoCloseable {
             cycle =
                     new CheckpointCycle(
                             context, admin, topics, backup, steps, truncation, new Stages());
+            cycle.verified().resumeScrub(status.scrubbedMs());
             requests = parts.add(new CheckpointRequests(kafka, status.requestsDoneBefore()));
         } catch (InterruptedException | RuntimeException e) {
             parts.close();
@@ -154,6 +155,12 @@ public final class CheckpointLeader implements AutoCloseable {
         cycle.measure();
         publish("");
         return deleted;
+    }
+
+    /** Deletes the obsolete files that a late writer has added since {@link #purge}. */
+    public void deleteLateFiles() throws IOException, InterruptedException {
+        cycle.deleteLateFiles();
+        publish("");
     }
 
     /** Sets the segment age and size of the truncated topics to their normal values. */
@@ -224,7 +231,8 @@ public final class CheckpointLeader implements AutoCloseable {
                         context.config().retentionSize().bytes(),
                         truncation.purgedBeforeMs(),
                         failing.map(Activity::failure).orElse(""),
-                        failing.map(Activity::failingSinceMs).orElse(0L));
+                        failing.map(Activity::failingSinceMs).orElse(0L),
+                        cycle.verified().scrubbedMs());
         if (isLeader.getAsBoolean() && (isStatusDue() || !status.repeats(published))) {
             var _ = CheckpointClient.append(context.log(), status);
             published = status;

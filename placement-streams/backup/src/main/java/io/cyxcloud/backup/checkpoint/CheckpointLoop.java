@@ -1,16 +1,23 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.thread.BackgroundThread;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link CheckpointLeader} on its own thread whenever this instance leads. Thread-safe. */
+/**
+ * Runs a {@link CheckpointLeader} on its own thread whenever this instance leads, and otherwise an
+ * {@link ImageOwner}. Thread-safe.
+ */
 public final class CheckpointLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointLoop.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -21,16 +28,23 @@ public final class CheckpointLoop implements AutoCloseable {
 
     private final CheckpointContext context;
     private final BooleanSupplier isLeader;
-    private final List<ScheduledTask> tasks;
+    private final Lock working = new ReentrantLock(true);
+    private final Activity following =
+            new Activity("write checkpoint images", Duration.ZERO, Duration.ZERO, CHECK_INTERVAL);
     private final Activity leading =
             new Activity("lead the log's backup", Duration.ZERO, Duration.ZERO, BACKOFF_MAX);
     private final BackgroundThread thread = new BackgroundThread("checkpoint-leader");
     private volatile @Nullable CheckpointLeader leader;
+    private @Nullable ImageOwner owner;
+    private List<ScheduledTask> tasks = List.of();
 
-    private CheckpointLoop(
-            CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
+    public CheckpointLoop(CheckpointContext context, BooleanSupplier isLeader) {
         this.context = context;
         this.isLeader = () -> !thread.isStopping() && isLeader.getAsBoolean();
+    }
+
+    /** Starts the thread, and returns this loop. */
+    public CheckpointLoop start(List<LeaderTask> tasks) {
         this.tasks =
                 tasks.stream()
                         .map(task ->
@@ -42,14 +56,14 @@ public final class CheckpointLoop implements AutoCloseable {
                                                 CHECK_INTERVAL,
                                                 BACKOFF_MAX)))
                         .toList();
+        thread.start(this::run);
+        return this;
     }
 
-    /** Starts the thread. */
-    public static CheckpointLoop start(
-            CheckpointContext context, BooleanSupplier isLeader, List<LeaderTask> tasks) {
-        CheckpointLoop loop = new CheckpointLoop(context, isLeader, tasks);
-        loop.thread.start(loop::run);
-        return loop;
+    /** Waits for the work in progress, which may still store rows that it read before a purge. */
+    public void awaitEarlierWrites() throws InterruptedException {
+        working.lockInterruptibly();
+        working.unlock();
     }
 
     /** Returns the status; empty unless this instance leads. */
@@ -68,22 +82,55 @@ public final class CheckpointLoop implements AutoCloseable {
     private void run() throws InterruptedException {
         try {
             while (!thread.isStopping()) {
-                if (!isLeader.getAsBoolean()) {
-                    endTerm();
-                    Thread.sleep(CHECK_INTERVAL);
-                } else if (!leading.isDue() || !leading.run(this::lead)) {
+                if (!work()) {
                     Thread.sleep(CHECK_INTERVAL);
                 }
             }
         } finally {
             var _ = Thread.interrupted(); // Kafka's clients do not close on an interrupted thread.
             endTerm();
+            closeOwner();
+        }
+    }
+
+    private boolean work() throws InterruptedException {
+        working.lockInterruptibly();
+        try {
+            if (isLeader.getAsBoolean()) {
+                return leading.isDue() && leading.run(this::lead);
+            }
+            endTerm();
+            return !thread.isStopping() && following.run(this::follow);
+        } finally {
+            working.unlock();
+        }
+    }
+
+    private void follow() throws IOException, InterruptedException {
+        if (owner == null) {
+            owner =
+                    new ImageOwner(
+                            context.openChannel(),
+                            log -> new LogBackup(context.files(), log, context.written()),
+                            context.files().diskFiles(),
+                            context.imageResources(),
+                            context.isOwn().and(_ -> !isLeader.getAsBoolean()));
+        }
+        owner.poll();
+    }
+
+    private void closeOwner() {
+        ImageOwner closed = owner;
+        owner = null;
+        if (closed != null) {
+            closed.close();
         }
     }
 
     private void lead() throws InterruptedException {
         CheckpointLeader current = leader;
         if (current == null) {
+            closeOwner();
             leader = new CheckpointLeader(context, isLeader, _ -> {});
         } else if (!current.poll()) {
             endTerm();

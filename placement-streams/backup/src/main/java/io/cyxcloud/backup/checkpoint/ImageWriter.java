@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one store image from the previous one and the changes since. Blocking and not thread-safe.
  *
- * <p>The changes become a new run, and the earlier runs are shared. A level has at most 31 runs:
- * the next is merged with them. A row is thus written once in the first 31 checkpoints, twice in
- * the first 1,023, and three times in the first 32,767. All runs are merged if most of their
+ * <p>The changes become a new run, and the earlier runs are shared. A level has at most 31 to 40
+ * runs: the next is merged with them. A row is thus written once in the first 31 checkpoints, twice
+ * in the first 1,023, and three times in the first 32,767. All runs are merged if most of their
  * entries are dead, which the changes that caused this pay for.
+ *
+ * <p>New inline bodies are stored once and not shared, because the packer removes them before the
+ * next checkpoint. That one shares those that are left.
  */
 final class ImageWriter implements AutoCloseable {
     /** What happens to the files of the previous image. */
@@ -40,7 +43,7 @@ final class ImageWriter implements AutoCloseable {
         REWRITE
     }
 
-    static final int RUNS_PER_LEVEL_MAX = 31;
+    static final int RUNS_PER_LEVEL = 31;
     private static final int ENTRIES_PER_ROW_MAX = 3;
     private static final long SORT_BYTES_MAX = 16L << 20;
 
@@ -108,13 +111,14 @@ final class ImageWriter implements AutoCloseable {
      */
     StoreImage write(long cut, Mode mode, Consumer<Change> observer)
             throws IOException, InterruptedException {
-        List<Run> runs = base.runs();
+        List<Run> runs = baseRuns();
         int keptCount =
                 (int) runs.stream().takeWhile(run -> run.files().getFirst().shared()).count();
         int level = 0;
-        while (keptCount >= RUNS_PER_LEVEL_MAX
-                && runs.get(keptCount - RUNS_PER_LEVEL_MAX).level() == level) {
-            keptCount -= RUNS_PER_LEVEL_MAX;
+        // The partitions grow alike, and would otherwise all merge in the same checkpoint.
+        int runsMax = RUNS_PER_LEVEL + 3 * (base.partition() % 4);
+        while (keptCount >= runsMax && runs.get(keptCount - runsMax).level() == level) {
+            keptCount -= runsMax;
             level++;
         }
         if (keptCount > 0 && (mode == Mode.REWRITE || isMostlyDead())) {
@@ -134,7 +138,7 @@ final class ImageWriter implements AutoCloseable {
                 key -> older.overlaps(key) && !(erases && unerased.overlaps(key));
         KeySampler sampler =
                 new KeySampler(kept.isEmpty() ? StoreImage.Sample.EMPTY : base.sample());
-        RunWriter out = new RunWriter(backup, checkpoint, progress);
+        RunWriter out = new RunWriter(backup, checkpoint, progress, newBodies());
         RowCursor changes = new RowMerge(withChanges(merged, _ -> true));
         for (Change change = changes.next(); change != null; change = changes.next()) {
             sampler.add(change);
@@ -158,6 +162,34 @@ final class ImageWriter implements AutoCloseable {
         sorted.close();
     }
 
+    /** Returns the base's runs. The files that a run does not share follow it as another run. */
+    private List<Run> baseRuns() {
+        List<Run> runs = new ArrayList<>();
+        for (Run run : base.runs()) {
+            runs.add(
+                    new Run(run.level(), run.files().stream().filter(BackupFile::shared).toList()));
+            runs.add(new Run(0, run.files().stream().filter(file -> !file.shared()).toList()));
+        }
+        runs.removeIf(run -> run.files().isEmpty());
+        return runs;
+    }
+
+    /** Selects the ranges of inline bodies that are not carried over from the base. */
+    private Predicate<KeyRange> newBodies() {
+        Predicate<KeyRange> areBodies =
+                keys ->
+                        Erasure.awaitsPacking(base.store(), keys.floor())
+                                && Erasure.awaitsPacking(base.store(), keys.ceiling());
+        KeyRanges old =
+                new KeyRanges(
+                        base.files().stream()
+                                .filter(file -> !file.shared())
+                                .flatMap(file -> file.keys().stream())
+                                .filter(areBodies)
+                                .toList());
+        return areBodies.and(keys -> !old.overlaps(keys));
+    }
+
     private boolean isMostlyDead() {
         return base.files().stream().mapToLong(BackupFile::entryCount).sum()
                 > ENTRIES_PER_ROW_MAX * base.sample().rowCount();
@@ -169,7 +201,7 @@ final class ImageWriter implements AutoCloseable {
         int[] counts = new int[kept.size()];
         RowCursor search =
                 new RowMerge(
-                        withChanges(base.runs(), this::isSuspect),
+                        withChanges(baseRuns(), this::isSuspect),
                         (run, entry, isSuperseded) -> {
                             if (run < counts.length) {
                                 boolean isDead = isSuperseded || entry.value() == null;

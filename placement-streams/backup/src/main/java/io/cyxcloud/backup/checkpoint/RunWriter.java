@@ -11,6 +11,7 @@ import io.cyxcloud.events.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Writes sorted changes as the files of one run. Blocking and not thread-safe. */
 final class RunWriter {
@@ -32,6 +33,7 @@ final class RunWriter {
     private final LogBackup backup;
     private final long checkpoint;
     private final Progress progress;
+    private final Predicate<KeyRange> isShortLived;
     private final List<BackupFile> files = new ArrayList<>();
     private final List<Change> buffer = new ArrayList<>();
     private long runBytes;
@@ -42,6 +44,16 @@ final class RunWriter {
     private int tableIndex;
 
     RunWriter(LogBackup backup, long checkpoint, Progress progress) {
+        this(backup, checkpoint, progress, _ -> false);
+    }
+
+    /** Creates a writer that does not share the files with certain keys. */
+    RunWriter(
+            LogBackup backup,
+            long checkpoint,
+            Progress progress,
+            Predicate<KeyRange> isShortLived) {
+        this.isShortLived = isShortLived;
         this.backup = backup;
         this.checkpoint = checkpoint;
         this.progress = progress;
@@ -95,7 +107,9 @@ final class RunWriter {
     private void flush(int count) throws IOException, InterruptedException {
         if (count > 0) {
             List<Change> changes = buffer.subList(0, count);
-            files.add(store(backup, checkpoint, changes, runBytes >= SMALL_BYTES));
+            KeyRange keys = KeyRange.of(changes.getFirst().key(), changes.getLast().key());
+            boolean shared = runBytes >= SMALL_BYTES && !isShortLived.test(keys);
+            files.add(store(backup, checkpoint, changes, shared));
             bufferBytes -= changes.stream().mapToLong(Change::sizeBytes).sum();
             changes.clear();
             tableIndex = 0;

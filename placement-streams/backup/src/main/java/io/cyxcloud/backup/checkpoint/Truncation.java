@@ -99,6 +99,11 @@ final class Truncation {
         return deletedBefore == kept.older().number();
     }
 
+    /** Makes {@link #hasDeleted} false, because a late writer may have added obsolete files. */
+    void repeatDeletion() {
+        deletedBefore = 0;
+    }
+
     /**
      * Deletes the obsolete files, and returns their names.
      *
@@ -173,6 +178,11 @@ final class Truncation {
         nextSweepNs = System.nanoTime() + sweepInterval().toNanos();
         requireSameLog();
         try {
+            if (kept != null
+                    && context.files().list("logs/").stream()
+                            .anyMatch(new ObsoleteFiles(log, kept))) {
+                repeatDeletion();
+            }
             var _ =
                     context.files()
                             .removeOrphans(

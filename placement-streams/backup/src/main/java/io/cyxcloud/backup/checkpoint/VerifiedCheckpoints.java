@@ -37,6 +37,9 @@ final class VerifiedCheckpoints {
     /** A shared file is read once in this many periods of {@code validFor}. */
     private static final int SCRUB_PERIODS = 4;
 
+    /** A whole missed scrub is spread over this many refreshes, so that checkpoints continue. */
+    static final int CATCH_UP_REFRESHES = 200;
+
     private final LogBackup backup;
     private final LogBackup onDisks;
     private final Duration validFor;
@@ -47,6 +50,8 @@ final class VerifiedCheckpoints {
 
     private long expiresNs = System.nanoTime();
     private long scrubbedMs = System.currentTimeMillis();
+    private long scrubLagMs;
+    private Set<BackupFile> trusted = Set.of();
     private List<String> names = List.of();
     private List<CheckpointManifest> newest = List.of();
     private boolean newestDamaged;
@@ -101,12 +106,34 @@ final class VerifiedCheckpoints {
         newest = List.copyOf(found);
         newestDamaged = hasDamage;
         readsAll = hasDamage;
+        trusted = Set.of();
+    }
+
+    /** Skips files that another instance has just read, until the next {@link #refresh} ends. */
+    void trust(Set<BackupFile> files) {
+        trusted = files;
+    }
+
+    /** Continues from an earlier leader's {@link #scrubbedMs}; 0 if there was none. */
+    void resumeScrub(long fromMs) {
+        scrubLagMs = fromMs == 0 ? 0 : Math.clamp(scrubbedMs - fromMs, 0, scrubPeriodMs());
+        scrubbedMs -= scrubLagMs;
+    }
+
+    /** Returns the time before which each shared file was read at its turn, Unix ms. */
+    long scrubbedMs() {
+        return scrubbedMs;
+    }
+
+    private long scrubPeriodMs() {
+        return Math.max(1, SCRUB_PERIODS * validFor.toMillis());
     }
 
     /** Makes the next {@link #refresh} read every file of the checkpoints. */
     void distrust() {
         invalidate();
         readsAll = true;
+        trusted = Set.of();
     }
 
     private void invalidate() {
@@ -212,15 +239,16 @@ final class VerifiedCheckpoints {
      */
     private boolean scrub(List<CheckpointManifest> checkpoints, Progress progress)
             throws IOException, InterruptedException {
-        long nowMs = System.currentTimeMillis();
-        long periodMs = Math.max(1, SCRUB_PERIODS * validFor.toMillis());
+        long periodMs = scrubPeriodMs();
+        scrubLagMs = Math.max(0, scrubLagMs - Math.ceilDiv(periodMs, CATCH_UP_REFRESHES));
+        long untilMs = System.currentTimeMillis() - scrubLagMs;
         Predicate<BackupFile> isDue =
                 file ->
                         Math.floorMod(
                                         HexFormat.fromHexDigitsToLong(file.blake3(), 0, 15)
                                                 - scrubbedMs,
                                         periodMs)
-                                < nowMs - scrubbedMs;
+                                < untilMs - scrubbedMs;
         List<BackupFile> due =
                 checkpoints.stream()
                         .flatMap(one -> one.files().stream())
@@ -229,7 +257,7 @@ final class VerifiedCheckpoints {
                         .distinct()
                         .toList();
         boolean isIntact = withDamagedCopy(due, progress).isEmpty();
-        scrubbedMs = nowMs;
+        scrubbedMs = untilMs;
         return isIntact;
     }
 
@@ -245,7 +273,8 @@ final class VerifiedCheckpoints {
                         return Optional.of(file);
                     }
                 };
-        return Workers.map(files, progress, check).stream().flatMap(Optional::stream).toList();
+        List<BackupFile> unread = files.stream().filter(file -> !trusted.contains(file)).toList();
+        return Workers.map(unread, progress, check).stream().flatMap(Optional::stream).toList();
     }
 
     private Optional<CheckpointManifest> markDamaged(String name, OperatorException damage) {

@@ -29,6 +29,11 @@ final class Workers {
     /** Returns the results in the order of the items. No thread outlives the call. */
     static <T, R> List<R> map(List<T> items, Progress leader, Work<T, R> work)
             throws IOException, InterruptedException {
+        return map(items, THREAD_COUNT, leader, work);
+    }
+
+    static <T, R> List<R> map(List<T> items, int threadCount, Progress leader, Work<T, R> work)
+            throws IOException, InterruptedException {
         AtomicBoolean isOver = new AtomicBoolean();
         Progress progress =
                 () -> {
@@ -38,20 +43,23 @@ final class Workers {
                 };
         ExecutorService pool =
                 Executors.newFixedThreadPool(
-                        THREAD_COUNT,
-                        Thread.ofPlatform().daemon().name("checkpoint-", 0).factory());
+                        threadCount, Thread.ofPlatform().daemon().name("checkpoint-", 0).factory());
         try {
             List<Future<R>> futures =
                     items.stream()
                             .map(item -> pool.submit(() -> work.run(item, progress)))
                             .toList();
             List<R> results = new ArrayList<>();
+            long nextNs = System.nanoTime();
             while (results.size() < futures.size()) {
-                leader.proceed();
                 try {
                     results.add(futures.get(results.size()).get(POLL_MS, TimeUnit.MILLISECONDS));
                 } catch (TimeoutException _) {
                     // A step may be due.
+                }
+                if (System.nanoTime() - nextNs >= 0) {
+                    leader.proceed();
+                    nextNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_MS);
                 }
             }
             return results;

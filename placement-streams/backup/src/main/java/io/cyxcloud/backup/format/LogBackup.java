@@ -18,9 +18,11 @@ import io.cyxcloud.runtime.error.OperatorException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -37,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * logs/LOG/checkpoints/NUMBER-DIGEST.json.gz   a checkpoint's manifest, written last
  * logs/LOG/data/NUMBER-DIGEST[-copy].avro      the rows and records that it added
+ * logs/LOG/data/NUMBER-DIGEST.json.gz          an image, as its owner reported it
+ * logs/LOG/data/NUMBER-DIGEST.part             a part of a large JSON file
  * logs/LOG/steps/                              see {@link ManifestChain}
  * </pre>
  *
@@ -49,6 +53,11 @@ public final class LogBackup {
     private static final Logger LOG = LoggerFactory.getLogger(LogBackup.class);
     private static final String LOGS = "logs/";
     private static final String CHECKPOINTS = "checkpoints/";
+    private static final String JSON = "json.gz";
+    private static final String PART = "part";
+
+    /** Describes about 10,000 data files. A larger JSON file only lists its parts. */
+    private static final int PART_BYTES_MAX = 2 << 20;
 
     private final LogId id;
     private final BackupStore files;
@@ -107,17 +116,42 @@ public final class LogBackup {
      * @throws OperatorException if it is missing, damaged, or in another format
      */
     public CheckpointManifest checkpoint(String name) throws IOException {
-        byte[] content = require(name);
-        if (!name.endsWith(shortDigest(content) + ".json.gz")) {
-            throw damaged(name, "its digest does not match its name");
+        return document(name, CheckpointManifest.class);
+    }
+
+    /** Like {@link #checkpoint(String)}, given the checkpoint's number. */
+    public CheckpointManifest checkpoint(long number) throws IOException {
+        String prefix = String.format(Locale.ROOT, "%s%010d-", CHECKPOINTS, number);
+        List<String> names = files.list(prefix);
+        if (names.isEmpty()) {
+            throw new OperatorException("checkpoint " + number + " is missing in " + files);
         }
-        try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
-            JsonNode json = Json.MAPPER.readTree(text);
-            ManifestChain.requireFormat(files, json.path("format").asInt());
-            return Json.MAPPER.treeToValue(json, CheckpointManifest.class);
+        return checkpoint(names.getFirst());
+    }
+
+    /** Reads a JSON file. Throws like {@link #checkpoint(String)}. */
+    public <T> T document(String name, Class<T> type) throws IOException {
+        try {
+            JsonNode json = parse(requireIntact(name, JSON), JsonNode.class);
+            if (name.startsWith(CHECKPOINTS)) {
+                ManifestChain.requireFormat(files, json.path("format").asInt());
+            }
+            if (!json.has("parts")) {
+                return Json.MAPPER.treeToValue(json, type);
+            }
+            var whole = new ByteArrayOutputStream();
+            for (JsonNode part : json.path("parts")) {
+                whole.write(requireIntact(part.asText(), PART));
+            }
+            return parse(whole.toByteArray(), type);
         } catch (JsonProcessingException e) {
             throw damaged(name, e.getOriginalMessage());
         }
+    }
+
+    /** Stores a value as a JSON file that is deleted with a checkpoint, and returns its name. */
+    public String addDocument(long checkpoint, Object value) throws IOException {
+        return store("data/", checkpoint, value);
     }
 
     /** Stores a checkpoint's manifest after its data files, and returns its name. */
@@ -125,13 +159,7 @@ public final class LogBackup {
         if (manifest.format() != StepManifest.FORMAT) {
             throw new IllegalArgumentException("format " + manifest.format());
         }
-        var content = new ByteArrayOutputStream();
-        try (var text = new GZIPOutputStream(content)) {
-            Json.MAPPER.writeValue(text, manifest);
-        }
-        String name = name(CHECKPOINTS, manifest.number(), content.toByteArray(), "json.gz");
-        create(name, content.toByteArray());
-        return name;
+        return store(CHECKPOINTS, manifest.number(), manifest);
     }
 
     /**
@@ -163,8 +191,13 @@ public final class LogBackup {
 
     /** Returns the files that a checkpoint did not take over from an earlier one. */
     public static List<BackupFile> addedBy(CheckpointManifest checkpoint) {
-        String prefix = dataPrefix(checkpoint.number());
-        return checkpoint.files().stream().filter(file -> file.name().startsWith(prefix)).toList();
+        return addedBy(checkpoint.number(), checkpoint.files());
+    }
+
+    /** Returns those of the files that the checkpoint with this number wrote. */
+    public static List<BackupFile> addedBy(long checkpoint, List<BackupFile> files) {
+        String prefix = dataPrefix(checkpoint);
+        return files.stream().filter(file -> file.name().startsWith(prefix)).toList();
     }
 
     /** Deletes the data files of a checkpoint that has no manifest. */
@@ -255,6 +288,40 @@ public final class LogBackup {
         byte[] content = require(name);
         if (!ManifestChain.digest(content).equals(file.blake3())) {
             throw damaged(name, "its digest does not match the manifest");
+        }
+        return content;
+    }
+
+    private String store(String directory, long number, Object value) throws IOException {
+        var out = new ByteArrayOutputStream();
+        try (var text = new GZIPOutputStream(out)) {
+            Json.MAPPER.writeValue(text, value);
+        }
+        byte[] content = out.toByteArray();
+        if (content.length <= PART_BYTES_MAX) {
+            String name = name(directory, number, content, JSON);
+            create(name, content);
+            return name;
+        }
+        List<String> parts = new ArrayList<>();
+        for (var rest = new ByteArrayInputStream(content); rest.available() > 0; ) {
+            byte[] part = rest.readNBytes(PART_BYTES_MAX);
+            parts.add(name("data/", number, part, PART));
+            create(parts.getLast(), part);
+        }
+        return store(directory, number, Map.of("format", StepManifest.FORMAT, "parts", parts));
+    }
+
+    private static <T> T parse(byte[] content, Class<T> type) throws IOException {
+        try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
+            return Json.MAPPER.readValue(text, type);
+        }
+    }
+
+    private byte[] requireIntact(String name, String suffix) throws IOException {
+        byte[] content = require(name);
+        if (!name.endsWith(shortDigest(content) + "." + suffix)) {
+            throw damaged(name, "its digest does not match its name");
         }
         return content;
     }

@@ -33,8 +33,12 @@ final class Purge implements AutoCloseable {
         LOG,
         /** The brokers delete their segment files. */
         SEGMENTS,
-        /** Every metadata instance rewrites its stores. */
+        /**
+         * Every metadata instance ends its earlier writes to the backup, and rewrites its stores.
+         */
         STORES,
+        /** The leader deletes the files of those writes. */
+        LATE_FILES,
         /** Disks delete the replaced backup files, and any pack that was written late. */
         FILES,
         /** The object partitions drop the completed purges. */
@@ -89,6 +93,10 @@ final class Purge implements AutoCloseable {
                         case LOG -> replaceLog(leader);
                         case SEGMENTS -> awaitSegments();
                         case STORES -> awaitStores();
+                        case LATE_FILES -> {
+                            leader.deleteLateFiles();
+                            yield Optional.empty();
+                        }
                         case FILES ->
                                 System.nanoTime() - beganNs < PackStore.HOLD_MAX.toNanos()
                                         ? Optional.of("packs that are still being written")

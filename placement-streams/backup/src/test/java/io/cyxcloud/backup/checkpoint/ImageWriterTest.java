@@ -1,9 +1,9 @@
 package io.cyxcloud.backup.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.backup.checkpoint.ImageWriter.Mode;
-import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.LogExport;
 import io.cyxcloud.backup.format.RowCursor.Change;
@@ -13,20 +13,21 @@ import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ class ImageWriterTest {
         for (int count = 1; count < 50; count++) {
             insert(1_000);
             checkpoint(Mode.SHARE);
-            assertThat(image.runs()).hasSizeLessThanOrEqualTo(ImageWriter.RUNS_PER_LEVEL_MAX);
+            assertThat(image.runs()).hasSizeLessThanOrEqualTo(ImageWriter.RUNS_PER_LEVEL);
         }
         long imageBytes = verified.newest().getFirst().sizeBytes();
         assertThat(files.written.sum() / 50).isLessThan(2 * firstBytes).isLessThan(imageBytes / 10);
@@ -186,6 +187,78 @@ class ImageWriterTest {
         assertThat(verified.keepsErasedPair()).isTrue();
     }
 
+    @Test
+    void inlineBodiesAreWrittenOnceUnlessTheyStay() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            List.copyOf(model.keySet()).stream()
+                    .map(HEX::parseHex)
+                    .filter(key -> key[0] == 'i')
+                    .forEach(key -> put(key, null));
+            insert(1_000);
+            for (int index = 0; index < 3_000; index++) {
+                put(
+                        ByteBuffer.allocate(9).put((byte) 'i').putInt(round).putInt(index).array(),
+                        bytes(1_000));
+            }
+            checkpoint(round == 1 ? Mode.ERASE : Mode.SHARE);
+            assertThat(files.written.sumThenReset()).isLessThan(3_600_000);
+            assertThat(image.files().stream().mapToLong(BackupFile::entryCount).sum())
+                    .isEqualTo(model.size());
+            assertMatchesModel();
+        }
+        checkpoint(Mode.SHARE);
+        assertThat(image.files()).allMatch(BackupFile::shared);
+        assertMatchesModel();
+    }
+
+    @Test
+    void aLargeManifestIsStoredInParts() throws Exception {
+        List<BackupFile> many =
+                Stream.generate(() ->
+                                new BackupFile(
+                                        "a",
+                                        "b",
+                                        1,
+                                        1,
+                                        true,
+                                        List.of(KeyRange.of(bytes(256), bytes(256)))))
+                        .limit(8_000)
+                        .toList();
+        image = new StoreImage("objects", 0, 0, many);
+        String name = backup.add(manifest(1, 0));
+
+        assertThat(files.contents.values()).hasSize(4).allMatch(file -> file.length <= 2 << 20);
+        assertThat(backup.checkpoint(name)).isEqualTo(manifest(1, 0));
+        files.contents.get(files.list("").getLast())[100]++;
+        assertThatThrownBy(() -> backup.checkpoint(name)).isInstanceOf(OperatorException.class);
+    }
+
+    @Test
+    void aNewLeaderScrubsTheFilesWhoseTurnWasMissed() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            insert(1_000);
+            checkpoint(Mode.SHARE);
+        }
+        backup.files().delete(image.files().getFirst().name());
+
+        var next = new VerifiedCheckpoints(backup, backup, Duration.ofDays(100));
+        next.resumeScrub(1);
+        for (int count = 0; count < VerifiedCheckpoints.CATCH_UP_REFRESHES; count++) {
+            next.refresh(() -> {});
+        }
+        assertThat(next.needsReplacement()).isTrue();
+    }
+
+    @Test
+    void partitionsMergeInDifferentCheckpoints() throws Exception {
+        image = new StoreImage("objects", 1, 0, List.of());
+        for (int count = 0; count <= ImageWriter.RUNS_PER_LEVEL; count++) {
+            insert(600);
+            checkpoint(Mode.SHARE);
+        }
+        assertThat(image.runs()).hasSize(ImageWriter.RUNS_PER_LEVEL + 1);
+    }
+
     private void checkpoint(Mode mode) throws Exception {
         verified.refresh(() -> {});
         try (var writer = new ImageWriter(backup, image, directory, ++number, () -> {})) {
@@ -247,34 +320,5 @@ class ImageWriterTest {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
-    }
-
-    private static final class MemoryFiles implements BackupStore {
-        final Map<String, byte[]> contents = new ConcurrentSkipListMap<>();
-        final LongAdder written = new LongAdder();
-        final LongAdder read = new LongAdder();
-
-        @Override
-        public Optional<byte[]> find(String name) {
-            Optional<byte[]> found = Optional.ofNullable(contents.get(name));
-            found.ifPresent(content -> read.add(content.length));
-            return found;
-        }
-
-        @Override
-        public boolean create(String name, byte[] content) {
-            written.add(content.length);
-            return contents.putIfAbsent(name, content) == null;
-        }
-
-        @Override
-        public List<String> list(String prefix) {
-            return contents.keySet().stream().filter(name -> name.startsWith(prefix)).toList();
-        }
-
-        @Override
-        public void delete(String name) {
-            contents.remove(name);
-        }
     }
 }

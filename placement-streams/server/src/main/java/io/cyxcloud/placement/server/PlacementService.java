@@ -53,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.jspecify.annotations.Nullable;
@@ -247,6 +248,13 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     public boolean isLeader() {
         return served.applied(MetadataTable.BUCKETS).containsKey(0)
                 && served.evidence().finding().isEmpty();
+    }
+
+    /** Returns whether this instance folds a partition of a state store. */
+    public boolean owns(String store, int partition) {
+        return Stream.of(MetadataTable.values())
+                .filter(table -> AggregateKind.of(table).store().equals(store))
+                .anyMatch(table -> served.applied(table).containsKey(partition));
     }
 
     /** Returns the reason why this instance cannot serve queries normally, or empty if it can. */

@@ -35,8 +35,8 @@ public final class Erasure {
         if (!store.equals("objects")) {
             sink.accept(KeyRange.of(key));
         } else if (key[0] == 'i') {
-            // The packer deletes the oldest first. Empty objects sort last, and have no bytes.
-            if (isDeletion && key[1] != Byte.MAX_VALUE) {
+            // The packer deletes the oldest first.
+            if (isDeletion && awaitsPacking(store, key)) {
                 sink.accept(KeyRange.of(new byte[] {'i'}, key));
             }
         } else if (HARMLESS.indexOf(key[0]) < 0
@@ -47,6 +47,11 @@ public final class Erasure {
                 sink.accept(KeyRange.of(currentVersion(key)));
             }
         }
+    }
+
+    /** Returns whether a row is an inline body. Empty objects sort last, and have no bytes. */
+    public static boolean awaitsPacking(String store, byte[] key) {
+        return store.equals("objects") && key[0] == 'i' && key[1] != Byte.MAX_VALUE;
     }
 
     /** Every checkpoint deletes backup files. Their rows reveal nothing without their shards. */
