@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.machine.disk.Disk;
@@ -108,7 +109,12 @@ class DamagedLogIT {
             List.of(cluster.join(1), cluster.join(1)).forEach(cluster::admit);
             var _ = cluster.awaitHealthy(3);
             cluster.startLoad();
-            var _ = first.output("log", "checkpoint");
+            // The partitions move to the new machines within a minute or two.
+            await().pollInSameThread().atMost(TestServer.WAIT_MAX.multipliedBy(2)).pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(20))
+                    .untilAsserted(() -> {
+                        var _ = first.output("log", "checkpoint");
+                        assertThat(cluster.machines()).anyMatch(one -> one.server().output().matches("(?s).*Other instances wrote [1-9].*"));
+                    });
             var _ = cluster.awaitRound("after the checkpoint");
             cluster.killAll();
 
