@@ -153,7 +153,7 @@ public final class StreamFold {
                 event instanceof StreamReleased released
                         && released.purged()
                         && SystemBucket.owns(event.stream());
-        if (isFinal && row.isOwned() && isBeingDeleted(after)) {
+        if (isFinal && isBeingDeleted(after)) {
             return lateShardFound(after, 0, 0);
         }
         return withNextDueTime(isFinal ? purged(after) : after, limits);

@@ -102,6 +102,8 @@ class ChunkDeciderTest {
 
         fold(new StreamReferenced(stream, owner, 1, 0, 1, NOW_MS, null, null));
         assertThat(sweep(stream, NOW_MS, true)).isEmpty();
+        // A purge first releases the stream as a deletion does.
+        fold(new StreamReleased(stream, owner, 0, 2, NOW_MS, false, 0, null));
         fold(new StreamReleased(stream, owner, 0, 2, NOW_MS, isSystemFile, 0, null));
 
         long dueMs = requireNonNull(state.stream).dueMs();
