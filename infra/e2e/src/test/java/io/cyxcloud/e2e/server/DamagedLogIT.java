@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.machine.disk.Disk;
@@ -23,6 +22,7 @@ import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,10 +110,17 @@ class DamagedLogIT {
             var _ = cluster.awaitHealthy(3);
             cluster.startLoad();
             // The partitions move to the new machines within a minute or two.
-            await().pollInSameThread().atMost(TestServer.WAIT_MAX.multipliedBy(2)).pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(20))
+            await().pollInSameThread()
+                    .atMost(TestServer.WAIT_MAX.multipliedBy(2))
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(20))
                     .untilAsserted(() -> {
                         var _ = first.output("log", "checkpoint");
-                        assertThat(cluster.machines()).anyMatch(one -> one.server().output().matches("(?s).*Other instances wrote [1-9].*"));
+                        assertThat(cluster.machines())
+                                .anyMatch(one ->
+                                        one.server()
+                                                .output()
+                                                .matches("(?s).*Other instances wrote [1-9].*"));
                     });
             var _ = cluster.awaitRound("after the checkpoint");
             cluster.killAll();
