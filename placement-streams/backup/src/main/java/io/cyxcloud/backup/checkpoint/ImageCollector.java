@@ -131,7 +131,8 @@ final class ImageCollector {
             if (event instanceof ImageWritten report
                     && report.log().equals(batch.backup().id().toString())
                     && report.checkpoint() == batch.checkpoint()
-                    && requested.get(report.cut()) instanceof Task task) {
+                    && requested.containsKey(report.cut())) {
+                Task task = Objects.requireNonNull(requested.get(report.cut()));
                 Written written = batch.backup().document(report.file(), Written.class);
                 results.putIfAbsent(task.id(), written);
                 verified.addAll(task.newFiles(written.image(), batch.checkpoint(), parentNumber));
