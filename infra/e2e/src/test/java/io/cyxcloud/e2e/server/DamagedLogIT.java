@@ -22,6 +22,7 @@ import io.cyxcloud.testkit.cluster.TestPorts;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -108,7 +109,19 @@ class DamagedLogIT {
             List.of(cluster.join(1), cluster.join(1)).forEach(cluster::admit);
             var _ = cluster.awaitHealthy(3);
             cluster.startLoad();
-            var _ = first.output("log", "checkpoint");
+            // The partitions move to the new machines within a minute or two.
+            await().pollInSameThread()
+                    .atMost(TestServer.WAIT_MAX.multipliedBy(2))
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(20))
+                    .untilAsserted(() -> {
+                        var _ = first.output("log", "checkpoint");
+                        assertThat(cluster.machines())
+                                .anyMatch(one ->
+                                        one.server()
+                                                .output()
+                                                .matches("(?s).*Other instances wrote [1-9].*"));
+                    });
             var _ = cluster.awaitRound("after the checkpoint");
             cluster.killAll();
 
