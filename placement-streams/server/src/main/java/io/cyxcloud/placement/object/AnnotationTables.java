@@ -248,7 +248,7 @@ final class AnnotationTables {
                         .putLong(at.timeMs())
                         .array());
         if (row.annotation().body() instanceof Inline inline) {
-            bodies.writeInline(
+            bodies.addInline(
                     command.bucket(), command.key(), row.text(), inline.ciphertext().toArray());
         }
     }

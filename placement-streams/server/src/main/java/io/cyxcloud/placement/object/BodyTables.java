@@ -119,7 +119,7 @@ final class BodyTables {
             if (version instanceof ObjectRow row
                     && row.version().body() instanceof Inline inline
                     && inline.ciphertext().size() > 0) {
-                writeInline(bucket, key, row, inline.ciphertext().toArray());
+                addInline(bucket, key, row, inline.ciphertext().toArray());
             }
         }
         if (command instanceof RelocateData && !before.history().equals(after.history())) {
@@ -133,7 +133,7 @@ final class BodyTables {
     void remove(BucketId bucket, String key, ObjectRow row, boolean isPurged, CommandTimestamp at) {
         ObjectRow kept = row;
         if (row.version().body() instanceof Inline inline) {
-            byte[] ciphertext = writeInline(bucket, key, row, null);
+            byte[] ciphertext = dropInline(bucket, key, row);
             if (ciphertext == null) {
                 return;
             }
@@ -150,7 +150,7 @@ final class BodyTables {
     /** Gives up the location of an existing version that now has another body. */
     void leave(BucketId bucket, String key, ObjectRow row, ObjectBody to, CommandTimestamp at) {
         if (row.version().body() instanceof Inline) {
-            writeInline(bucket, key, row, null);
+            dropInline(bucket, key, row);
         }
         retainFormerEntry(bucket, key, row, at);
         if (to instanceof Streamed streamed) { // It will not get a RemovedRow.
@@ -159,24 +159,26 @@ final class BodyTables {
         }
     }
 
-    /** Writes a version's inline bytes, or drops them for null. Returns the previous ones. */
-    byte @Nullable [] writeInline(
-            BucketId bucket, String key, ObjectRow row, byte @Nullable [] after) {
-        Bytes at = ObjectKeys.inline(bucket, key, row);
-        byte[] before = rows.findBytes(at);
-        if (after == null) {
-            rows.drop(at);
-        } else {
-            rows.putBytes(at, after);
-        }
-        if (row.version().sizeBytes() > 0) { // Empty bodies are never packed.
-            rows.put(SIZE, UNPACKED, unpacked(rows).minus(sizeOf(before)).plus(sizeOf(after)));
-        }
-        return before;
+    /** Writes the inline bytes of a version that has none. */
+    void addInline(BucketId bucket, String key, ObjectRow row, byte[] ciphertext) {
+        rows.putBytes(ObjectKeys.inline(bucket, key, row), ciphertext);
+        addUnpacked(row, new StoredSize(1, ciphertext.length));
     }
 
-    private static StoredSize sizeOf(byte @Nullable [] ciphertext) {
-        return ciphertext == null ? StoredSize.NONE : new StoredSize(1, ciphertext.length);
+    private byte @Nullable [] dropInline(BucketId bucket, String key, ObjectRow row) {
+        Bytes at = ObjectKeys.inline(bucket, key, row);
+        byte[] ciphertext = rows.findBytes(at);
+        if (ciphertext != null) {
+            rows.drop(at);
+            addUnpacked(row, new StoredSize(-1, -ciphertext.length));
+        }
+        return ciphertext;
+    }
+
+    private void addUnpacked(ObjectRow row, StoredSize change) {
+        if (row.version().sizeBytes() > 0) { // Empty bodies are never packed.
+            rows.put(SIZE, UNPACKED, unpacked(rows).plus(change));
+        }
     }
 
     /** Returns the total of the inline bodies that await packing. */

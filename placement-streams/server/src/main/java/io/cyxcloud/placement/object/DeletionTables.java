@@ -54,7 +54,7 @@ record DeletionTables(Rows rows, HistoryTables history) {
             return;
         }
         Bytes slot = ObjectKeys.deletionSlot(bucket, at.timeMs() / SLOT_MS);
-        if (rows.findBytes(slot) == null) {
+        if (!rows.exists(slot)) {
             history.retain(slot, ByteBuffer.allocate(Long.BYTES).putLong(at.timeMs()).array(), at);
         }
         if (name != null && before.rules().isVersioned()) {

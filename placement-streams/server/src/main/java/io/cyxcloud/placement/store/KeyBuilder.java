@@ -41,15 +41,17 @@ public final class KeyBuilder {
      * followed by more fields.
      */
     public KeyBuilder escaped(String text) {
-        for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
-            out.write(b);
-            if (b == 0) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        int from = 0;
+        for (int at = 0; at < bytes.length; at++) {
+            if (bytes[at] == 0) {
+                out.write(bytes, from, at + 1 - from);
                 out.write(0xFF);
+                from = at + 1;
             }
         }
-        out.write(0);
-        out.write(0);
-        return this;
+        out.write(bytes, from, bytes.length - from);
+        return number(0, 2);
     }
 
     public KeyBuilder number(long value, int bytes) {

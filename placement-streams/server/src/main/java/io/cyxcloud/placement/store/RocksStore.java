@@ -38,8 +38,9 @@ import org.rocksdb.WriteOptions;
  * A RocksDB database without a write-ahead log. It holds the rows of live and of replayed stores.
  * Rows are durable only after {@link #flush}, or in a {@link #snapshotTo snapshot}.
  *
- * <p>Thread-safe, except that each iterator belongs to one thread. Methods throw {@link Failure} if
- * RocksDB fails, and {@link InvalidStateStoreException} once the store is closed.
+ * <p>Thread-safe, except that writes must not overlap and each iterator belongs to one thread.
+ * Methods throw {@link Failure} if RocksDB fails, and {@link InvalidStateStoreException} once the
+ * store is closed.
  */
 public final class RocksStore implements AutoCloseable {
     static {
@@ -79,7 +80,9 @@ public final class RocksStore implements AutoCloseable {
     }
 
     private static final long SKIPPED_ROWS_MAX = 10_000;
+    private static final long PROBED_ROWS_MAX = 100;
 
+    private final EmptyPrefixes empty = new EmptyPrefixes(this::isKnownEmpty);
     private final SlowGaps gaps = new SlowGaps();
     private final Path directory;
     private final Options options;
@@ -147,11 +150,26 @@ public final class RocksStore implements AutoCloseable {
     }
 
     public byte @Nullable [] get(byte[] key) {
-        return this.<byte @Nullable []>call(() -> db.get(key));
+        return this.<byte @Nullable []>call(() -> {
+            if (empty.covers(key)) {
+                return null;
+            }
+            byte[] value = db.get(key);
+            if (value == null) {
+                empty.onMiss(key);
+            }
+            return value;
+        });
+    }
+
+    /** Returns how often RocksDB was asked for a row that it did not have. */
+    long missCount() {
+        return empty.missCount();
     }
 
     /** Writes a row, or deletes it if the value is null. */
     public void put(byte[] key, byte @Nullable [] value) {
+        empty.beforeWrite(key);
         run(() -> {
             if (value == null) {
                 db.delete(noWal, key);
@@ -163,6 +181,7 @@ public final class RocksStore implements AutoCloseable {
 
     /** Writes rows atomically. A null value deletes its row, and a key's last entry counts. */
     public void putAll(List<KeyValue<byte[], byte[]>> rows) {
+        empty.clear();
         // In key order, RocksDB starts each insert from the previous position. The sort is stable.
         List<KeyValue<byte[], byte[]>> sorted = new ArrayList<>(rows);
         sorted.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key));
@@ -195,6 +214,7 @@ public final class RocksStore implements AutoCloseable {
      * @throws IOException if the image is damaged or unavailable
      */
     public void load(CheckpointSource.Image image) throws IOException {
+        empty.clear();
         try (TableLoader loader = new TableLoader(directory, options)) {
             image.read(loader::add);
             run(() -> loader.ingestInto(db));
@@ -257,24 +277,35 @@ public final class RocksStore implements AutoCloseable {
 
     /** A busy disk or processor makes scans slow too. */
     boolean hasManyDeletedRows(KeyRange gap) {
+        // A gap may begin with the last row before it.
+        return probe(gap.floor(), gap.ceiling(), SKIPPED_ROWS_MAX).isEmpty();
+    }
+
+    private boolean isKnownEmpty(Bytes prefix) {
+        return !probe(prefix.get(), StoreKeys.after(prefix).get(), PROBED_ROWS_MAX).orElse(true);
+    }
+
+    /** Returns whether a range has a row; empty if too many deleted ones precede its first two. */
+    private Optional<Boolean> probe(byte[] from, byte[] before, long skippedMax) {
         return call(() -> {
-            try (Slice end = new Slice(gap.ceiling());
+            try (Slice end = new Slice(before);
                     ReadOptions probe =
                             new ReadOptions()
                                     .setIterateUpperBound(end)
-                                    .setMaxSkippableInternalKeys(SKIPPED_ROWS_MAX);
+                                    .setMaxSkippableInternalKeys(skippedMax);
                     RocksIterator rows = db.newIterator(probe)) {
-                rows.seek(gap.floor());
-                if (rows.isValid()) {
-                    rows.next(); // A gap may begin with the last row before it.
+                rows.seek(from);
+                boolean hasRow = rows.isValid();
+                if (hasRow) {
+                    rows.next();
                 }
                 rows.status();
-                return false;
+                return Optional.of(hasRow);
             } catch (RocksDBException e) {
                 if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
                     throw e;
                 }
-                return true;
+                return Optional.empty();
             }
         });
     }

@@ -38,6 +38,7 @@ public final class Rows {
     private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
     private final NavigableMap<Bytes, QueueHead> queues = new ConcurrentSkipListMap<>();
+    private @Nullable Bytes lastFound;
 
     public Rows(KeyValueStore<Bytes, byte[]> store) {
         this.store = store;
@@ -85,6 +86,14 @@ public final class Rows {
 
     public byte @Nullable [] findBytes(Bytes key) {
         return store.get(key);
+    }
+
+    /** Returns whether a row exists. Repeating a hit costs nothing. Only for the task's thread. */
+    public boolean exists(Bytes key) {
+        if (!key.equals(lastFound)) {
+            lastFound = store.get(key) == null ? null : key;
+        }
+        return lastFound != null;
     }
 
     public void putBytes(Bytes key, byte[] row) {
@@ -209,6 +218,8 @@ public final class Rows {
             if (queue != null) {
                 queue.getValue().onWritten(key);
             }
+        } else if (key.equals(lastFound)) {
+            lastFound = null;
         }
         CachedRow outdated = cache.remove(key);
         if (outdated != null) {
