@@ -18,6 +18,7 @@ import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
+import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
@@ -90,6 +91,30 @@ class PolicyEvaluationCountTest {
                         .encodeToString(MessageDigests.md5().digest(body.getBytes(UTF_8)));
         Map<String, String> headers = Map.of("host", "localhost", "content-md5", md5);
         assertThat(evaluations(gateway, "POST", "/open?delete", headers, body)).isEqualTo(5);
+    }
+
+    @Test
+    void deleteObjectsReportsEachKeyOfSeveralBatches() throws IOException {
+        String objects =
+                "<Object><Key>denied</Key></Object><Object><Key>k</Key><ETag>x</ETag></Object><Object><Key>k2</Key></Object>";
+        String body = "<Delete>" + objects.repeat(100) + "</Delete>";
+        String md5 =
+                Base64.getEncoder()
+                        .encodeToString(MessageDigests.md5().digest(body.getBytes(UTF_8)));
+        var head =
+                RequestHead.of(
+                        "POST",
+                        "/open?delete",
+                        Headers.of(Map.of("host", "localhost", "content-md5", md5)));
+        var reply =
+                (Reply.Document)
+                        gateway.dispatch(
+                                head,
+                                MemoryBackend.body(body),
+                                new Peer("10.0.0.1", true),
+                                context);
+        assertThat(reply.text().replaceAll("<Message>.*?</Message>|<.*?>|\\s", ""))
+                .isEqualTo("deniedAccessDeniedkPreconditionFailedk2".repeat(100));
     }
 
     @Test

@@ -152,6 +152,9 @@ final class ProbedGateway {
     private @Nullable Object call(Metadata metadata, Method method, Object @Nullable [] arguments)
             throws Throwable {
         Object first = arguments == null ? "" : arguments[0];
+        if (method.getName().equals("executeAll")) {
+            ((List<?>) first).forEach(command -> changes.add(command.toString()));
+        }
         if (method.getName().equals("execute") || method.getName().equals("deleteBucket")) {
             changes.add(
                     first instanceof BucketCommand.ConfigureBucket set && set.document() != null

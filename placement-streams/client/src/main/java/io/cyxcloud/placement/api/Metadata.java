@@ -57,6 +57,7 @@ import io.cyxcloud.placement.api.row.SettingRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,12 @@ public interface Metadata extends AutoCloseable {
 
     /** Appends the command and waits for its outcome. */
     ObjectReply execute(ObjectCommand.ForKey command);
+
+    /**
+     * Executes up to 256 independent commands with one query for each partition. Each future ends
+     * as a single call would. If this call throws, any of the commands may still take effect.
+     */
+    List<CompletableFuture<ObjectReply>> executeAll(List<ObjectCommand.ForKey> batch);
 
     /**
      * Returns the estimated log time, on which leases are based, in Unix ms. This is the local

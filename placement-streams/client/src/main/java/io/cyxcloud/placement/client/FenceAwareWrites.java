@@ -18,8 +18,11 @@ import io.cyxcloud.placement.client.routing.Deadline;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Executes object commands and handles fenced buckets. A fenced bucket may be deleted, about to be
@@ -77,6 +80,27 @@ final class FenceAwareWrites {
                 resolveFence(current.get(), fence, partition, deadline);
             }
         }
+    }
+
+    /** Executes a batch. Commands that meet a pause or a fence start again, each on its own. */
+    List<CompletableFuture<ObjectReply>> executeAll(List<ForKey> batch, Deadline deadline) {
+        var first = commands.executeAll(batch, deadline).iterator();
+        List<CompletableFuture<ObjectReply>> replies = new ArrayList<>(batch.size());
+        for (ForKey command : batch) {
+            replies.add(
+                    first.next()
+                            .thenCompose(reply ->
+                                    isHeldUp(reply)
+                                            ? client.start(() -> execute(command, deadline))
+                                            : CompletableFuture.completedFuture(reply)));
+        }
+        return replies;
+    }
+
+    private static boolean isHeldUp(ObjectReply reply) {
+        return reply instanceof ObjectRejected rejected
+                && (rejected.reason() == Rejection.WRITES_PAUSED
+                        || rejected.reason() == Rejection.BUCKET_FENCED);
     }
 
     private Optional<DeletionId> fencedBy(int partition, ForKey command, Deadline deadline) {

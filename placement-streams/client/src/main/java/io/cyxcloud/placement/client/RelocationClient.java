@@ -3,6 +3,7 @@ package io.cyxcloud.placement.client;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.RelocationQuery;
@@ -28,9 +29,6 @@ import java.util.function.ToIntFunction;
  * Runs the packer's bulk calls in batches, each with its own deadline. Blocking and thread-safe.
  */
 final class RelocationClient {
-    /** Bounds the commands that a client's commit may have to wait behind. */
-    private static final int COMMANDS_IN_FLIGHT_MAX = 256;
-
     /**
      * A member takes about 70 bytes besides its key. Counting more keeps a query below 256 members,
      * and its response within the limit even if each has 32 KiB of metadata.
@@ -49,8 +47,9 @@ final class RelocationClient {
 
     <C extends ForKey> List<ObjectReply> execute(List<C> all) {
         List<ObjectReply> replies = new ArrayList<>(all.size());
-        for (List<C> batch : batches(all, COMMANDS_IN_FLIGHT_MAX, _ -> 1)) {
-            replies.addAll(commands.executeAll(batch, Deadline.in(deadline)));
+        for (List<C> batch : batches(all, FindObjectOutcomes.COUNT_MAX, _ -> 1)) {
+            Deadline until = Deadline.in(deadline);
+            commands.executeAll(batch, until).forEach(reply -> replies.add(until.await(reply)));
         }
         return replies;
     }

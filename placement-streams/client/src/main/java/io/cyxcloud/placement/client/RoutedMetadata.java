@@ -120,6 +120,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -307,7 +308,17 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public ObjectReply execute(ObjectCommand.ForKey command) {
-        ObjectReply reply = writes.execute(command, Deadline.in(deadline));
+        return advanceClock(writes.execute(command, Deadline.in(deadline)));
+    }
+
+    @Override
+    public List<CompletableFuture<ObjectReply>> executeAll(List<ObjectCommand.ForKey> batch) {
+        return writes.executeAll(batch, Deadline.in(deadline)).stream()
+                .map(reply -> reply.thenApply(this::advanceClock))
+                .toList();
+    }
+
+    private ObjectReply advanceClock(ObjectReply reply) {
         if (reply instanceof ObjectRejected rejected) {
             clock.advanceTo(rejected.logMs());
         }
@@ -699,11 +710,7 @@ public final class RoutedMetadata implements Metadata {
                                                 move.storageClass() == null
                                                         ? "packing"
                                                         : "lifecycle"));
-        for (ObjectReply reply : replies) {
-            if (reply instanceof ObjectRejected rejected) {
-                clock.advanceTo(rejected.logMs());
-            }
-        }
+        replies.forEach(this::advanceClock);
         return replies;
     }
 

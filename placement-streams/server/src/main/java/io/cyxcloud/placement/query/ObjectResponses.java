@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjects;
 import io.cyxcloud.placement.api.query.MetadataQuery.ListObjectsAsOf;
@@ -18,6 +19,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.ListVersions;
 import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.HistoryResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomesResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutOfHistoryResponse;
@@ -33,6 +35,8 @@ import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +117,17 @@ final class ObjectResponses {
             ObjectView view, long timeMs, MetadataResponse response) {
         long fromMs = view.history().fromMs();
         return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryResponse(fromMs) : response;
+    }
+
+    static MetadataResponse outcomes(ObjectView view, FindObjectOutcomes find) {
+        List<Long> offsets = find.offsets();
+        return new ObjectOutcomesResponse(
+                IntStream.range(0, offsets.size())
+                        .mapToObj(
+                                i -> view.open().outcome(offsets.get(i), find.commandIds().get(i)))
+                        .takeWhile(Optional::isPresent)
+                        .map(Optional::orElseThrow)
+                        .toList());
     }
 
     static MetadataResponse history(ObjectView view) {

@@ -36,6 +36,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackedVersions;
@@ -205,6 +206,7 @@ public final class QueryService implements MetadataRoute {
                         FindHistory _,
                         FindLastChange _,
                         FindLastPurge _,
+                        FindObjectOutcomes _,
                         FindStoredSize _,
                         FindAnnotations _,
                         FindClones _,
@@ -380,6 +382,10 @@ public final class QueryService implements MetadataRoute {
             MetadataQuery.ObjectTableQuery query, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ObjectView view = served.object(query.partition());
+        if (query instanceof FindObjectOutcomes find) {
+            ReadBarrier.awaitApplied(view.open(), find.offsets().getLast(), wait);
+            return ObjectResponses.outcomes(view, find);
+        }
         if (query instanceof FindObjectOutcome find) {
             ReadBarrier.awaitApplied(view.open(), find.offset(), wait);
             return outcome(view, find);
@@ -421,7 +427,8 @@ public final class QueryService implements MetadataRoute {
             case FindKeyUses find -> view.keyUses(find);
             case FindParts find -> ObjectResponses.parts(view, find);
             case ListUploads list -> ObjectResponses.uploads(view, list);
-            case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
+            case FindObjectOutcome _, FindObjectOutcomes _ ->
+                    throw new IllegalStateException("handled above");
         };
     }
 

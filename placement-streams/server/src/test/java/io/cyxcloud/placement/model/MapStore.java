@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class MapStore implements KeyValueStore<Bytes, byte[]> {
     private final NavigableMap<Bytes, byte[]> rows = new ConcurrentSkipListMap<>();
     private final AtomicLong rowsRead = new AtomicLong();
+
+    /** If set, receives the table of each lookup, and of each write. */
+    @Nullable StringBuffer lookups;
+
+    @Nullable StringBuffer writes;
+
     private final String name;
     private Runnable beforeDelete = () -> {};
 
@@ -53,6 +59,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
         if (value == null) {
             beforeDelete.run();
         }
+        if (writes != null) {
+            writes.append((char) key.get()[0]);
+        }
         rows.compute(key, (_, _) -> value);
     }
 
@@ -76,6 +85,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
     @Override
     public byte @Nullable [] get(Bytes key) {
         rowsRead.incrementAndGet();
+        if (lookups != null) {
+            lookups.append((char) key.get()[0]);
+        }
         return rows.get(key);
     }
 

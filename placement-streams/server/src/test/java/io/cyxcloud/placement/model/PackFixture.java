@@ -96,6 +96,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     static final long HORIZON_MS = 300 * MINUTE_MS;
     static final int ENTRY_BYTES = 16;
 
+    final QueryService queries;
     final Metadata metadata;
     final PurgeClient purges;
     final StateCounts counts;
@@ -142,7 +143,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                         limits,
                         0,
                         List.of(placements, streams, shardEvents));
-        var queries =
+        queries =
                 new QueryService(
                         served,
                         this,

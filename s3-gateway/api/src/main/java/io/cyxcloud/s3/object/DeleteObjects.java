@@ -1,8 +1,10 @@
 package io.cyxcloud.s3.object;
 
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionName;
+import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.lock.core.LockParser;
@@ -11,7 +13,6 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
-import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Parameters;
 import io.cyxcloud.s3.request.Reply;
@@ -21,10 +22,11 @@ import io.cyxcloud.s3.request.S3ErrorMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,14 +39,15 @@ public final class DeleteObjects implements OperationHandler {
     private static final int KEYS_MAX = 1000;
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
 
-    /** The concurrent delete commands that a request may always have. */
-    private static final int OWN_COMMANDS_MAX = 32;
+    /** The commands that a request may always have in flight. */
+    private static final int SMALL_BATCH_KEYS = 32;
+
+    private static final int LARGE_BATCH_KEYS = 250;
 
     /**
-     * Further commands, for all requests together. Concurrent commands share a sync of the log, but
-     * other writes wait behind them.
+     * For all requests together. A batch shares a sync of the log, but other writes wait for it.
      */
-    private static final Semaphore SHARED_COMMANDS = new Semaphore(512);
+    private static final Semaphore LARGE_BATCHES = new Semaphore(4);
 
     /** The outcome for one key. A null error means success. */
     private record Outcome(
@@ -78,68 +81,73 @@ public final class DeleteObjects implements OperationHandler {
     }
 
     private static List<Outcome> deleteAll(S3Call call, BucketId bucket, List<XmlElement> objects) {
-        Semaphore own = new Semaphore(OWN_COMMANDS_MAX);
-        List<Future<Outcome>> running = new ArrayList<>(objects.size());
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (XmlElement object : objects) {
-                Semaphore permits = acquire(own);
-                running.add(
-                        threads.submit(() -> {
-                            try {
-                                return delete(call, bucket, object);
-                            } finally {
-                                permits.release();
-                            }
-                        }));
+        List<Outcome> outcomes = new ArrayList<>(objects.size());
+        while (outcomes.size() < objects.size()) {
+            List<XmlElement> rest = objects.subList(outcomes.size(), objects.size());
+            boolean isLarge = rest.size() > SMALL_BATCH_KEYS && LARGE_BATCHES.tryAcquire();
+            try {
+                int count = Math.min(rest.size(), isLarge ? LARGE_BATCH_KEYS : SMALL_BATCH_KEYS);
+                outcomes.addAll(deleteBatch(call, bucket, rest.subList(0, count)));
+            } finally {
+                if (isLarge) {
+                    LARGE_BATCHES.release();
+                }
             }
         }
-        return running.stream().map(DeleteObjects::outcome).toList();
+        return outcomes;
     }
 
-    /** Takes a permit, and returns the semaphore that it came from. */
-    private static Semaphore acquire(Semaphore own) {
-        if (SHARED_COMMANDS.tryAcquire()) {
-            return SHARED_COMMANDS;
+    private static List<Outcome> deleteBatch(
+            S3Call call, BucketId bucket, List<XmlElement> objects) {
+        List<CompletableFuture<ForKey>> commands = new ArrayList<>();
+        // A denial reads the bucket again, and a read-through migration first copies the key.
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (XmlElement object : objects) {
+                commands.add(
+                        CompletableFuture.supplyAsync(
+                                () -> prepare(call, bucket, object), threads));
+            }
         }
-        own.acquireUninterruptibly();
-        return own;
-    }
-
-    private static Outcome outcome(Future<Outcome> done) {
-        try {
-            return done.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+        List<ForKey> allowed =
+                commands.stream()
+                        .filter(command -> !command.isCompletedExceptionally())
+                        .map(CompletableFuture::join)
+                        .toList();
+        var replies = call.backend().metadata().executeAll(allowed).iterator();
+        List<Outcome> outcomes = new ArrayList<>();
+        for (int i = 0; i < objects.size(); i++) {
+            outcomes.add(outcome(objects.get(i), commands.get(i).thenCompose(_ -> replies.next())));
         }
+        return outcomes;
     }
 
-    private static Outcome delete(S3Call call, BucketId bucket, XmlElement object) {
-        Backend backend = call.backend();
-        String name = object.childText("Key");
-        String key = name == null ? "" : name;
+    private static ForKey prepare(S3Call call, BucketId bucket, XmlElement object) {
+        String key = Objects.requireNonNull(object.childText("Key"));
+        String version = object.childText("VersionId");
+        String etag = object.childText("ETag");
+        ObjectNames.checkKey(key);
+        VersionName named = version == null ? null : ObjectNames.version(version);
+        call.require(RequiredPermissions.ofDelete(call.headers(), key, version, etag));
+        return call.prepare(
+                new ObjectCommand.DeleteObject(
+                        call.backend().commandId(),
+                        bucket,
+                        key,
+                        Parameters.deleteCondition(etag),
+                        call.backend().nowMs().getAsLong(),
+                        named,
+                        LockParser.bypassesGovernance(call.headers())));
+    }
+
+    private static Outcome outcome(XmlElement object, CompletableFuture<ObjectReply> reply) {
+        String key = Objects.requireNonNull(object.childText("Key"));
         String version = object.childText("VersionId");
         try {
-            ObjectNames.checkKey(key);
-            VersionName named = version == null ? null : ObjectNames.version(version);
-            call.require(
-                    RequiredPermissions.ofDelete(
-                            call.headers(), key, version, object.childText("ETag")));
-            ObjectAccepted accepted =
-                    S3ErrorMapper.accepted(
-                            call.execute(
-                                    new ObjectCommand.DeleteObject(
-                                            backend.commandId(),
-                                            bucket,
-                                            key,
-                                            Parameters.deleteCondition(object.childText("ETag")),
-                                            backend.nowMs().getAsLong(),
-                                            named,
-                                            LockParser.bypassesGovernance(call.headers()))));
-            return new Outcome(key, version, null, accepted);
-        } catch (RuntimeException e) {
+            return new Outcome(key, version, null, reply.thenApply(S3ErrorMapper::accepted).join());
+        } catch (CompletionException failure) {
+            if (!(failure.getCause() instanceof RuntimeException e)) {
+                throw failure;
+            }
             S3Exception error = S3ErrorMapper.toS3Exception(e);
             if (error == null) {
                 LOG.error("failed to delete {}", key, e);

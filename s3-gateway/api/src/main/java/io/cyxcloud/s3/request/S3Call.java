@@ -99,13 +99,18 @@ public record S3Call(
 
     /** Executes a command on the request's bucket, with this request as its origin. Thread-safe. */
     public ObjectReply execute(ObjectCommand.ForKey command) {
+        return backend.metadata().execute(prepare(command));
+    }
+
+    /** Does all of {@link #execute} that precedes the append. It may block. Thread-safe. */
+    public ObjectCommand.ForKey prepare(ObjectCommand.ForKey command) {
         String principal = isAnonymous() ? RequestOrigin.ANONYMOUS : caller().arn();
         var origin =
                 new RequestOrigin(
                         bucketName(), principal, authorizer.peer().address(), context.requestId());
         ObjectCommand.ForKey attributed = command.withOrigin(origin);
         ReadThrough.beforeWrite(this, attributed);
-        return backend.metadata().execute(attributed);
+        return attributed;
     }
 
     public boolean isAnonymous() {

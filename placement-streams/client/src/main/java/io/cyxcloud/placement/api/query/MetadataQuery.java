@@ -309,6 +309,21 @@ public sealed interface MetadataQuery {
             int partition, long offset, CommandId commandId, BucketId bucket, String key)
             implements ObjectTableQuery {}
 
+    /** Requests the outcomes of several commands, each given by its offset and its id. */
+    record FindObjectOutcomes(int partition, List<Long> offsets, List<CommandId> commandIds)
+            implements ObjectTableQuery {
+        /** Also bounds the commands of a batch, which a client's commit may have to wait behind. */
+        public static final int COUNT_MAX = 256;
+
+        public FindObjectOutcomes {
+            if (offsets.isEmpty()
+                    || offsets.size() > COUNT_MAX
+                    || offsets.size() != commandIds.size()) {
+                throw new IllegalArgumentException("expected 1..256 offsets, and an id for each");
+            }
+        }
+    }
+
     record FindChunks(int partition, StreamId stream, int firstChunk, int chunkCount)
             implements MetadataQuery {
         public static final int CHUNKS_MAX = 1_000;

@@ -130,6 +130,9 @@ public sealed interface MetadataResponse {
 
     record ObjectOutcomeResponse(ObjectReply reply) implements MetadataResponse {}
 
+    /** The replies in the order of the query, up to the first that the owner does not remember. */
+    record ObjectOutcomesResponse(List<ObjectReply> replies) implements MetadataResponse {}
+
     record ChunksResponse(List<ChunkLocation> chunks) implements MetadataResponse {
         public ChunksResponse {
             chunks = List.copyOf(chunks);

@@ -18,12 +18,16 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomesResponse;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +38,12 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public final class CommandExecutor {
+    /** A command of a batch. Its reply is cancelled if the batch's query does not return it. */
+    private record Sent(
+            ObjectCommand.ForKey command,
+            CompletableFuture<LogPosition> position,
+            CompletableFuture<ObjectReply> reply) {}
+
     private final CommandLog log;
     private final RetryingQueryClient client;
 
@@ -80,30 +90,58 @@ public final class CommandExecutor {
         return execute(command, partition, recordKey, command.key(), deadline);
     }
 
-    /** Appends all commands, and then returns their outcomes in order. */
-    public List<ObjectReply> executeAll(
+    /**
+     * Appends up to {@link FindObjectOutcomes#COUNT_MAX} commands, and fetches their outcomes with
+     * one query for each partition. A command that this leaves open gets its own query, and fails
+     * alone. The futures are in the order of the commands, and end by the deadline.
+     */
+    public List<CompletableFuture<ObjectReply>> executeAll(
             List<? extends ObjectCommand.ForKey> batch, Deadline deadline) {
         int partitionCount = objectPartitions();
-        List<CompletableFuture<LogPosition>> appends = new ArrayList<>(batch.size());
+        Map<Integer, List<Sent>> byPartition = new HashMap<>();
+        List<CompletableFuture<ObjectReply>> replies = new ArrayList<>(batch.size());
         for (ObjectCommand.ForKey command : batch) {
+            var _ = deadline.remaining(); // Each append can block for seconds.
             byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
-            appends.add(
-                    log.append(
-                            Topics.OBJECT_COMMANDS,
-                            RecordKeys.partition(recordKey, partitionCount),
-                            recordKey,
-                            command));
-        }
-        List<ObjectReply> replies = new ArrayList<>(batch.size());
-        for (int i = 0; i < batch.size(); i++) {
+            int partition = RecordKeys.partition(recordKey, partitionCount);
+            var sent =
+                    new Sent(
+                            command,
+                            log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command),
+                            new CompletableFuture<>());
+            byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(sent);
             replies.add(
-                    outcome(
-                            batch.get(i),
-                            batch.get(i).key(),
-                            await(appends.get(i), deadline),
-                            deadline));
+                    sent.reply.exceptionallyCompose(_ ->
+                            client.start(() ->
+                                    outcome(
+                                            command,
+                                            command.key(),
+                                            await(sent.position, deadline),
+                                            deadline))));
         }
+        byPartition.forEach((partition, sent) -> {
+            var _ =
+                    client.start(() -> outcomes(partition, sent, deadline))
+                            .whenComplete((known, _) -> {
+                                for (int i = 0; i < sent.size(); i++) {
+                                    if (known != null && i < known.size()) {
+                                        sent.get(i).reply.complete(known.get(i));
+                                    } else {
+                                        sent.get(i).reply.cancel(false);
+                                    }
+                                }
+                            });
+        });
         return replies;
+    }
+
+    private List<ObjectReply> outcomes(int partition, List<Sent> sent, Deadline deadline) {
+        var query =
+                new FindObjectOutcomes(
+                        partition,
+                        sent.stream().map(one -> await(one.position, deadline).offset()).toList(),
+                        sent.stream().map(one -> one.command.commandId()).toList());
+        return client.query(query, ObjectOutcomesResponse.class, deadline).replies();
     }
 
     /** Executes a bucket-wide command, such as a fence, on one object partition. */

@@ -29,6 +29,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindParts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPurges;
@@ -162,6 +163,7 @@ final class InstanceClient implements AutoCloseable {
                     FindUsers _,
                     FindEntities _,
                     FindPurges _,
+                    FindObjectOutcomes _,
                     FindRemnants _,
                     FindSharedPurges _,
                     FindHeldShards _,

@@ -78,10 +78,15 @@ public final class RetryingQueryClient implements AutoCloseable {
         // the call's own error is more informative than a timeout
         Deadline graceDeadline = deadline.extendedBy(DEADLINE_GRACE);
         List<CompletableFuture<T>> futures = new ArrayList<>();
-        calls.forEach(call -> futures.add(CompletableFuture.supplyAsync(call, parallel)));
+        calls.forEach(call -> futures.add(start(call)));
         List<T> results = new ArrayList<>();
         futures.forEach(future -> results.add(graceDeadline.await(future)));
         return results;
+    }
+
+    /** Runs a call on a virtual thread. */
+    public <T> CompletableFuture<T> start(Supplier<T> call) {
+        return CompletableFuture.supplyAsync(call, parallel);
     }
 
     @Override
