@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,12 @@ public interface Metadata extends AutoCloseable {
 
     /** Appends the command and waits for its outcome. */
     ObjectReply execute(ObjectCommand.ForKey command);
+
+    /**
+     * Executes up to 256 independent commands with one query for each partition. Each future ends
+     * as a single call would. If this call throws, any of the commands may still take effect.
+     */
+    List<CompletableFuture<ObjectReply>> executeAll(List<ObjectCommand.ForKey> batch);
 
     /**
      * Returns the estimated log time, on which leases are based, in Unix ms. This is the local

@@ -19,8 +19,11 @@ import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /**
@@ -56,8 +59,7 @@ final class FenceAwareWrites {
         ForKey command = first;
         while (true) {
             ObjectReply reply = commands.execute(command, deadline);
-            if (!(reply instanceof ObjectRejected rejected)
-                    || rejected.reason() != Rejection.BUCKET_FENCED) {
+            if (!isFenced(reply)) {
                 return reply;
             }
             // Read the fence before the bucket. A deletion that is not current after its fence was
@@ -78,6 +80,26 @@ final class FenceAwareWrites {
                 resolveFence(current.get(), fence, partition, deadline);
             }
         }
+    }
+
+    /** Executes a batch. Commands that meet a fence start again, each on its own. */
+    List<CompletableFuture<ObjectReply>> executeAll(List<ForKey> batch, Deadline deadline) {
+        var first = commands.executeAll(batch, deadline).iterator();
+        List<CompletableFuture<ObjectReply>> replies = new ArrayList<>(batch.size());
+        for (ForKey command : batch) {
+            replies.add(
+                    first.next()
+                            .thenCompose(reply ->
+                                    isFenced(reply)
+                                            ? client.start(() -> execute(command, deadline))
+                                            : CompletableFuture.completedFuture(reply)));
+        }
+        return replies;
+    }
+
+    private static boolean isFenced(ObjectReply reply) {
+        return reply instanceof ObjectRejected rejected
+                && rejected.reason() == Rejection.BUCKET_FENCED;
     }
 
     private Optional<DeletionId> fencedBy(ForKey command, Deadline deadline) {

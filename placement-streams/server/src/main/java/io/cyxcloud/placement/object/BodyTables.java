@@ -120,7 +120,7 @@ final class BodyTables {
             if (version instanceof ObjectRow row
                     && row.version().body() instanceof Inline inline
                     && inline.ciphertext().size() > 0) {
-                writeInline(bucket, key, row, inline.ciphertext().toArray());
+                addInline(bucket, key, row, inline.ciphertext().toArray());
             }
         }
         if (command instanceof RelocateData && !before.history().equals(after.history())) {
@@ -134,7 +134,7 @@ final class BodyTables {
     void remove(BucketId bucket, String key, ObjectRow row, boolean isPurged, CommandTimestamp at) {
         ObjectRow kept = row;
         if (row.version().body() instanceof Inline inline) {
-            byte[] ciphertext = writeInline(bucket, key, row, null);
+            byte[] ciphertext = dropInline(bucket, key, row);
             if (ciphertext == null) {
                 return;
             }
@@ -151,7 +151,7 @@ final class BodyTables {
     /** Gives up the location of an existing version that now has another body. */
     void leave(BucketId bucket, String key, ObjectRow row, ObjectBody to, CommandTimestamp at) {
         if (row.version().body() instanceof Inline) {
-            writeInline(bucket, key, row, null);
+            dropInline(bucket, key, row);
         }
         retainFormerEntry(bucket, key, row, at);
         if (to instanceof Streamed streamed) { // It will not get a RemovedRow.
@@ -160,19 +160,29 @@ final class BodyTables {
         }
     }
 
-    /** Writes a version's inline bytes, or drops them for null. Returns the previous ones. */
-    byte @Nullable [] writeInline(
-            BucketId bucket, String key, ObjectRow row, byte @Nullable [] after) {
-        return writeInline(rows, ObjectKeys.inline(bucket, key, row), after);
+    /** Writes the inline bytes of a version that has none. */
+    void addInline(BucketId bucket, String key, ObjectRow row, byte[] ciphertext) {
+        replaceInline(rows, ObjectKeys.inline(bucket, key, row), null, ciphertext);
     }
 
+    private byte @Nullable [] dropInline(BucketId bucket, String key, ObjectRow row) {
+        return writeInline(rows, ObjectKeys.inline(bucket, key, row), null);
+    }
+
+    /** Writes inline bytes, or drops them for null. Returns the previous ones. */
     static byte @Nullable [] writeInline(Rows rows, Bytes at, byte @Nullable [] after) {
         byte[] before = rows.findBytes(at);
+        if (before != null || after != null) {
+            replaceInline(rows, at, before, after);
+        }
+        return before;
+    }
+
+    private static void replaceInline(Rows rows, Bytes at, byte @Nullable [] before, byte @Nullable [] after) {
         rows.putBytes(at, after);
         if (at.compareTo(EMPTY_BODIES) < 0) { // Empty bodies are never packed.
             rows.put(SIZE, UNPACKED, unpacked(rows).minus(sizeOf(before)).plus(sizeOf(after)));
         }
-        return before;
     }
 
     private static StoredSize sizeOf(byte @Nullable [] ciphertext) {

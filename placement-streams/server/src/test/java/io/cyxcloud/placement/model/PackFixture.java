@@ -98,6 +98,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     static final long HORIZON_MS = 300 * MINUTE_MS;
     static final int ENTRY_BYTES = 16;
 
+    final QueryService queries;
     final Metadata metadata;
     final QueryService queries;
     final PurgeClient purges;

@@ -15,14 +15,18 @@ import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindIdentityOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.IdentityOutcomeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomesResponse;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +40,12 @@ import java.util.stream.IntStream;
  * that a paused or wrong partition rejected had no effect, and is appended again. Thread-safe.
  */
 public final class CommandExecutor {
+    /** A command of a batch. Its reply is cancelled if the batch's query does not return it. */
+    private record Sent(
+            ObjectCommand.ForKey command,
+            CompletableFuture<LogPosition> position,
+            CompletableFuture<ObjectReply> reply) {}
+
     private final CommandLog log;
     private final RetryingQueryClient client;
     private final Partitions partitions;
@@ -88,28 +98,60 @@ public final class CommandExecutor {
                 deadline);
     }
 
-    /** Appends independent commands, and then returns their outcomes in order. */
-    public List<ObjectReply> executeAll(
+    /**
+     * Appends up to {@link FindObjectOutcomes#COUNT_MAX} commands, and fetches their outcomes with
+     * one query for each partition. A command that this leaves open gets its own query, and fails
+     * alone. The futures are in the order of the commands, and end by the deadline.
+     */
+    public List<CompletableFuture<ObjectReply>> executeAll(
             List<? extends ObjectCommand.ForKey> batch, Deadline deadline) {
         int partitionCount = partitions.objectCount();
-        List<CompletableFuture<LogPosition>> appends = new ArrayList<>(batch.size());
+        Map<Integer, List<Sent>> byPartition = new HashMap<>();
+        List<CompletableFuture<ObjectReply>> replies = new ArrayList<>(batch.size());
         for (ObjectCommand.ForKey command : batch) {
+            var _ = deadline.remaining(); // Each append can block for seconds.
             byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
-            appends.add(
-                    log.append(
-                            Topics.OBJECT_COMMANDS,
-                            RecordKeys.partition(recordKey, partitionCount),
-                            recordKey,
-                            command));
+            int partition = RecordKeys.partition(recordKey, partitionCount);
+            var sent =
+                    new Sent(
+                            command,
+                            log.append(Topics.OBJECT_COMMANDS, partition, recordKey, command),
+                            new CompletableFuture<>());
+            byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(sent);
+            replies.add(finalReply(sent, deadline));
         }
-        List<Supplier<ObjectReply>> replies = new ArrayList<>(batch.size());
-        for (int i = 0; i < batch.size(); i++) {
-            ObjectCommand.ForKey command = batch.get(i);
-            ObjectReply reply =
-                    outcome(command, command.key(), await(appends.get(i), deadline), deadline);
-            replies.add(() -> mustRepeat(reply) ? execute(command, deadline) : reply);
-        }
-        return client.inParallel(replies, deadline);
+        byPartition.forEach((partition, sent) -> {
+            var _ =
+                    client.start(() -> outcomes(partition, sent, deadline))
+                            .whenComplete((known, _) -> {
+                                for (int i = 0; i < sent.size(); i++) {
+                                    if (known != null && i < known.size()) {
+                                        sent.get(i).reply.complete(known.get(i));
+                                    } else {
+                                        sent.get(i).reply.cancel(false);
+                                    }
+                                }
+                            });
+        });
+        return replies;
+    }
+
+    private CompletableFuture<ObjectReply> finalReply(Sent sent, Deadline deadline) {
+        ObjectCommand.ForKey command = sent.command;
+        Supplier<ObjectReply> alone =
+                () -> outcome(command, command.key(), await(sent.position, deadline), deadline);
+        return sent.reply
+                .exceptionallyCompose(_ -> client.start(alone))
+                .thenCompose(reply -> mustRepeat(reply) ? client.start(() -> execute(command, deadline)) : CompletableFuture.completedFuture(reply));
+    }
+
+    private List<ObjectReply> outcomes(int partition, List<Sent> sent, Deadline deadline) {
+        var query =
+                new FindObjectOutcomes(
+                        partition,
+                        sent.stream().map(one -> await(one.position, deadline).offset()).toList(),
+                        sent.stream().map(one -> one.command.commandId()).toList());
+        return client.query(query, ObjectOutcomesResponse.class, deadline).replies();
     }
 
     /** Executes a bucket-wide command, such as a fence, on one object partition. */
