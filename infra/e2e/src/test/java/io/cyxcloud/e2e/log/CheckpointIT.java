@@ -293,6 +293,7 @@ class CheckpointIT {
                 context.config(),
                 context.kafka(),
                 context.log(),
+                () -> OptionalLong.of(0),
                 context.files(),
                 context.tempDirectory(),
                 LiveRows.NONE,

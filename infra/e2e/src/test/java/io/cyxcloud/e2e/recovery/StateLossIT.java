@@ -125,7 +125,7 @@ class StateLossIT {
                                                 config.log(),
                                                 process.kafka(),
                                                 process.foregroundLog(),
-() -> OptionalLong.of(0),
+                                                () -> OptionalLong.of(0),
                                                 files,
                                                 sortDir,
                                                 LiveRows.NONE,

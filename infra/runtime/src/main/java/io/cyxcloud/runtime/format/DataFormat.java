@@ -25,7 +25,7 @@ public enum DataFormat {
     REPAIR("cyx-repair");
 
     /** Raise this when stored data changes in a way that schema resolution cannot bridge. */
-    public static final int VERSION = 12;
+    public static final int VERSION = 13;
 
     /** An entry that every used directory of this kind has. */
     private final String dataEntry;

@@ -178,7 +178,8 @@ final class BodyTables {
         return before;
     }
 
-    private static void replaceInline(Rows rows, Bytes at, byte @Nullable [] before, byte @Nullable [] after) {
+    private static void replaceInline(
+            Rows rows, Bytes at, byte @Nullable [] before, byte @Nullable [] after) {
         rows.putBytes(at, after);
         if (at.compareTo(EMPTY_BODIES) < 0) { // Empty bodies are never packed.
             rows.put(SIZE, UNPACKED, unpacked(rows).minus(sizeOf(before)).plus(sizeOf(after)));

@@ -100,7 +100,6 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     final QueryService queries;
     final Metadata metadata;
-    final QueryService queries;
     final PurgeClient purges;
     final StateCounts counts;
     final BucketId bucket;

@@ -142,7 +142,10 @@ public final class CommandExecutor {
                 () -> outcome(command, command.key(), await(sent.position, deadline), deadline);
         return sent.reply
                 .exceptionallyCompose(_ -> client.start(alone))
-                .thenCompose(reply -> mustRepeat(reply) ? client.start(() -> execute(command, deadline)) : CompletableFuture.completedFuture(reply));
+                .thenCompose(reply ->
+                        mustRepeat(reply)
+                                ? client.start(() -> execute(command, deadline))
+                                : CompletableFuture.completedFuture(reply));
     }
 
     private List<ObjectReply> outcomes(int partition, List<Sent> sent, Deadline deadline) {
