@@ -166,7 +166,12 @@ final class BucketReplication implements JobWork {
         }
         scan = scan.forRules(rules);
         boolean wasCompared = scan.done();
-        List<Unreplicated> due = queues.stream().flatMap(queue -> queue.next().stream()).toList();
+        // During a growth, a partition that has yet to switch also lists its children's keys.
+        List<Unreplicated> due =
+                queues.stream()
+                        .flatMap(queue -> queue.next().stream())
+                        .filter(one -> share.has(bucket.bucket(), one.key()))
+                        .toList();
         Link link = due.isEmpty() && scan.done() ? null : link(rules);
         if (link != null) {
             boolean isHealthy = scan.done() && queues.stream().noneMatch(QueueReader::hasFailures);

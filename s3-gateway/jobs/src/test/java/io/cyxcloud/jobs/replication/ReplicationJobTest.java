@@ -169,6 +169,21 @@ class ReplicationJobTest {
     }
 
     @Test
+    void aShareSkipsTheOtherKeysOfAParentThatHasYetToSwitch() throws IOException {
+        Share quarter = new Share(Share.runOf(job()), 0, 4);
+        store.update(ID + "/1", job -> job.withLease(job.lease().next("silent")));
+        store.start(quarter.job(job().spec(), Scan.of(shares().getFirst())));
+        putAll("3");
+        List<List<String>> before = etags(TO);
+        pollUntil(() -> Scan.of(shares().getFirst()).done());
+
+        List<List<String>> after = etags(TO);
+        assertThat(IntStream.range(0, KEYS.size()).filter(i -> !after.get(i).equals(before.get(i))))
+                .isNotEmpty()
+                .allMatch(i -> quarter.has(BUCKET, KEYS.get(i)));
+    }
+
+    @Test
     void sharesEndWithTheirTarget() {
         store.remove(ID);
         pollUntil(() -> shares().isEmpty());
