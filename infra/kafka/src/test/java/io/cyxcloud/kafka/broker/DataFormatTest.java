@@ -38,7 +38,7 @@ class DataFormatTest {
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("disk-format-12")).isEmptyFile();
+        assertThat(root.resolve("disk-format-" + DataFormat.VERSION)).isEmptyFile();
     }
 
     @Test
@@ -57,9 +57,9 @@ class DataFormatTest {
 
     @Test
     void rejectsANewerFormat() throws IOException {
-        Files.createFile(root.resolve("disk-format-13"));
+        Files.createFile(root.resolve("disk-format-999"));
         assertThatThrownBy(() -> DataFormat.DISK.require(root))
-                .hasMessageContaining("has data format 13");
+                .hasMessageContaining("has data format 999");
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The kinds of data directory, and the check that keeps this software from misreading or deleting
  * data in another format. Blocking and thread-safe.
  *
- * <p>A directory's format is recorded in the name of an empty file, such as {@code disk-format-12},
+ * <p>A directory's format is recorded in the name of an empty file, such as {@code disk-format-13},
  * so that there is no content to tear or corrupt. Format 1 had no such file.
  */
 public enum DataFormat {
