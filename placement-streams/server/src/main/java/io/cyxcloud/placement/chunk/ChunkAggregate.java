@@ -229,6 +229,10 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
         if (isDeletionHeld()) {
             return false; // A reconciliation restarts this task.
         }
+        // A parent that has lost its seal still speaks for keys that its children have written.
+        if (!watermarks.hasReached(context.evidence().recoveredPartitionCount())) {
+            return false; // The next watermark wakes the sweep.
+        }
         var decider =
                 new GarbageDecider(
                         limits(),

@@ -17,6 +17,7 @@ final class ObjectWatermarks {
     private volatile GarbageLimits limits;
     private long timeMs;
     private long highestMs;
+    private int lowestCount;
 
     ObjectWatermarks(ChunkTables tables, GarbageLimits initial) {
         this.tables = tables;
@@ -62,6 +63,11 @@ final class ObjectWatermarks {
         return limits;
     }
 
+    /** Returns whether every partition has opened under this count or a higher one. */
+    boolean hasReached(int partitionCount) {
+        return lowestCount >= partitionCount;
+    }
+
     /** Stores a watermark, and returns whether it has changed the {@link #limits}. */
     boolean apply(ObjectWatermark watermark) {
         GarbageLimits before = limits;
@@ -82,10 +88,12 @@ final class ObjectWatermarks {
         highestMs = timeMs;
         FoldSettings merged = settingsOf(first);
         int count = first == null ? 0 : first.partitionCount();
+        lowestCount = count;
         for (int partition = 1; partition < count; partition++) {
             WatermarkRow row = tables.watermark(partition);
             // In a growth, a partition's watermark covers its children until it has the new count.
             count = row == null ? count : Math.max(count, row.partitionCount());
+            lowestCount = Math.min(lowestCount, row == null ? 0 : row.partitionCount());
             long upToMs = row == null ? 0 : row.watermarkMs();
             timeMs = Math.min(timeMs, upToMs);
             highestMs = Math.max(highestMs, upToMs);

@@ -21,6 +21,7 @@ public final class LogEvidence {
     private final Map<TopicPartition, Long> emitted = new ConcurrentHashMap<>();
     private final AtomicReference<Optional<String>> finding =
             new AtomicReference<>(Optional.empty());
+    private volatile int recoveredPartitionCount;
 
     /** Records that the log lost records. Only the first finding is kept. */
     public void report(String evidence) {
@@ -34,6 +35,15 @@ public final class LogEvidence {
     /** Returns the first finding. No shard may be deleted while there is one. */
     public Optional<String> finding() {
         return finding.get();
+    }
+
+    /** Returns the count of object partitions when this generation began; 0 if it had not grown. */
+    public int recoveredPartitionCount() {
+        return recoveredPartitionCount;
+    }
+
+    public void setRecoveredPartitionCount(int count) {
+        recoveredPartitionCount = count;
     }
 
     /** Returns the highest record that a fold has applied, by source partition. */

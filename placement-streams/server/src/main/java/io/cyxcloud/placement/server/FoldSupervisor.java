@@ -253,6 +253,7 @@ final class FoldSupervisor implements AutoCloseable {
             published = false;
             nextCheckNs = System.nanoTime();
             evidence.reset();
+            evidence.setRecoveredPartitionCount(state.commandEnds().size());
             Optional.ofNullable(state.finding()).ifPresent(evidence::report);
             changelogs.setTurns(turns(state.commandEnds()));
             streams = startFolds();

@@ -184,6 +184,20 @@ final class HistoryTrimTest {
         assertThat(deleted()).containsExactly(stream(1));
     }
 
+    @Test
+    void aRecoveryDeletesNothingWhileAParentLacksItsSeal() {
+        served.evidence().setRecoveredPartitionCount(4);
+        place(1);
+        nowMs += 2 * 86_400_000;
+        streams.append(new StreamEvent.ObjectWatermark(0, 2, nowMs), nowMs);
+        streams.append(new StreamEvent.ObjectWatermark(1, 2, nowMs), nowMs);
+        for (int partition : List.of(3, 2, 0, 1)) {
+            assertThat(deleted()).isEmpty();
+            streams.append(new StreamEvent.ObjectWatermark(partition, 4, nowMs), nowMs);
+        }
+        assertThat(deleted()).containsExactly(stream(1));
+    }
+
     private void confirmTime() {
         commands.append(new ConfirmTime(Given.command(++commandCount), nowMs), nowMs);
     }
