@@ -176,6 +176,8 @@ class DisasterIT {
         var _ = recover(0, disks, "--from=" + scratch.resolve("export"), "--yes", "--accept-loss");
         try (MachineCluster cluster = start(scratch);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
+            assertThat(IntegrityView.read(cluster.kafka()).commandEnds()).hasSize(4);
+            var _ = Commands.output("topics", "grow", "4", "--yes", cluster.option());
             assertThat(objects.keys()).hasSize(OBJECTS);
             objects.put("new", 2 << 20);
             // The export also names backup files that the later logs have deleted.

@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.restore;
 
 import io.cyxcloud.backup.archive.FileArchive;
+import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
@@ -77,6 +78,12 @@ public final class LogRestore {
         for (BackupStore root : backups) {
             for (LogId replaced : LogBackup.logs(root)) {
                 generation = Math.max(generation, replaced.generation() + 1);
+            }
+            // Only its own chunk partition can delete a shard, so a growth is never undone.
+            Integer planned = counts.get(Topics.OBJECT_COMMANDS);
+            if (root instanceof DiskBackup && planned != null) {
+                int factor = RestorePlanner.growthFactor(root, planned, progress);
+                counts.replaceAll((topic, count) -> Topics.grows(topic) ? factor * count : count);
             }
             // The access log is not restored, but must continue after its archived records.
             for (int p = 0; p < counts.getOrDefault(Topics.ACCESS_LOG, 0); p++) {

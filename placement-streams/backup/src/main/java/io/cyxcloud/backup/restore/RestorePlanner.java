@@ -9,6 +9,7 @@ import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Instant;
@@ -79,6 +80,29 @@ public final class RestorePlanner {
                         .orElse(null);
         progress.accept("verifying the steps of log " + backup.id());
         return withSteps(backup, intact, warnings);
+    }
+
+    /** Returns the power of two by which a log in a backup has outgrown a partition count. */
+    static int growthFactor(BackupStore root, int objectPartitions, Consumer<String> progress)
+            throws IOException {
+        int factor = 1;
+        for (LogId id : LogBackup.logs(root)) {
+            try {
+                int count =
+                        new LogBackup(root, id)
+                                .steps()
+                                .last()
+                                .map(step -> step.manifest().endOffsets())
+                                .map(ends -> ends.get(Topics.OBJECT_COMMANDS.baseName()))
+                                .map(List::size)
+                                .orElse(0);
+                factor = Math.max(factor, Integer.highestOneBit(count / objectPartitions));
+            } catch (IOException | OperatorException e) {
+                progress.accept(
+                        "cannot tell whether log %s has grown: %s".formatted(id, e.getMessage()));
+            }
+        }
+        return factor;
     }
 
     private static CheckpointManifest verified(

@@ -94,6 +94,20 @@ class RestorePlannerTest {
         assertThat(RestorePlanner.choose(root(), FIRST, _ -> {}).recoveryPointMs()).isEqualTo(3);
     }
 
+    @Test
+    void findsAGrowthInAnyLog() throws IOException {
+        var last =
+                new LoggedRecord(
+                        Topics.OBJECT_COMMANDS.baseName(), 11, 0, 0, null, null, List.of());
+        var _ = steps(FIRST, 1).add(2, true, List.of(last));
+        var _ = steps(new LogId(1, "b"), 1);
+        damage(new LogId(1, "b"), "steps/" + StepManifest.manifestName(1));
+
+        assertThat(RestorePlanner.growthFactor(root(), 3, _ -> {})).isEqualTo(4);
+        assertThat(RestorePlanner.growthFactor(root(), 12, _ -> {})).isOne();
+        assertThat(RestorePlanner.growthFactor(root(), 24, _ -> {})).isOne();
+    }
+
     private RestorePlan choose() throws IOException {
         return RestorePlanner.choose(root(), null, _ -> {});
     }
