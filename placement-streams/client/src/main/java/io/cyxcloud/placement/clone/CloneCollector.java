@@ -52,6 +52,12 @@ public record CloneCollector(Clones clones, Predicate<Clone> hasBucket) {
                                 .collect(Collectors.toMap(one -> one.of().id(), CloneStatus::of));
                 for (CloneStatus status : page.clones()) {
                     Clone clone = status.of();
+                    if (partition == 0
+                            && clone.state() == CloneState.DROPPED
+                            && !clone.id().isSnapshot()) {
+                        // The others would keep an undeleted fork, and their shares of its size.
+                        clones.drop(clone.source(), clone.id(), CloneStep.ABORT);
+                    }
                     hasMore |=
                             status.needsSweep()
                                     ? sweep(partition, clone)

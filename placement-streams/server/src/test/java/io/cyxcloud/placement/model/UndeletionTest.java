@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.CloneStep;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.ReplicationState;
 import io.cyxcloud.events.value.ReplicationStatus;
@@ -57,6 +58,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -558,6 +560,32 @@ class UndeletionTest {
         var _ = new CloneCollector(clones, clones::hasBucket).run(at.nowMs);
         assertThat(metadata.object(fork, "key")).isPresent();
         assertThat(metadata.size(List.of(fork))).isEqualTo(metadata.size(List.of(BUCKET)));
+    }
+
+    @Test
+    void forkThatIsUndeletedAfterAGrowthAndHalfADropCanBeDeletedAgain() {
+        List<String> keys = IntStream.range(0, 32).mapToObj(i -> "key" + i).toList();
+        keys.forEach(this::put);
+        var clones = new Clones(metadata);
+        BucketId fork = clones.fork(BUCKET, null, "fork");
+        var _ = metadata.execute(new CreateBucket(at.command(), "fork", fork, "o", "", 1));
+        var growth = new RandomGrowth(at, random);
+        growth.begin(4);
+        growth.switchOver();
+        for (String key : keys) {
+            execute(new DeleteObject(at.command(), fork, key, new Always(), 1, null, false));
+        }
+        assertThat(metadata.deleteBucket("fork")).isInstanceOf(BucketDone.class);
+        at.apply(0, new ObjectCommand.ChangeClone(at.command(), BUCKET, fork, CloneStep.DROP, 0));
+        DeletedBucket deleted = metadata.deletedBucketsNamed("fork").getFirst();
+        assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
+        assertThat(metadata.size(List.of(fork)).objectCount()).isNegative();
+
+        var _ =
+                new CloneCollector(clones, clones::hasBucket)
+                        .run(at.nowMs + CloneCollector.ABANDONED_AFTER_MS);
+        assertThat(metadata.size(List.of(fork))).isEqualTo(StoredSize.NONE);
+        assertThat(metadata.deleteBucket("fork")).isInstanceOf(BucketDone.class);
     }
 
     @Test
