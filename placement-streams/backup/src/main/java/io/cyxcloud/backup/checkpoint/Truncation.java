@@ -9,9 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +29,6 @@ final class Truncation {
      */
     private static final Duration IDENTITY_VALID_FOR = Duration.ofSeconds(10);
 
-    /** Bounds {@link #pending}. Dropping an entry only delays {@link #purgedBeforeMs}. */
-    private static final int PENDING_MAX = 1_000;
-
     private static final long SWEEP_MS_MIN = 60_000;
     private static final long SWEEP_MS_MAX = 60 * 60_000;
 
@@ -41,16 +36,13 @@ final class Truncation {
     private final TruncatedTopics topics;
     private final LogIdentity identity;
     private final LogId log;
-
-    /** The truncation limits of past checkpoints, by their time, until the log has reached them. */
-    private final NavigableMap<Long, Map<TopicPartition, Long>> pending = new TreeMap<>();
+    private final PurgedTime purged;
 
     private Map<TopicPartition, Long> beginnings = Map.of();
     private long deletedBefore;
     private long nextSweepNs;
     private boolean hasOrphans;
     private boolean hasDeletedUnreadable;
-    private long purgedBeforeMs;
 
     Truncation(
             CheckpointContext context,
@@ -62,7 +54,7 @@ final class Truncation {
         this.topics = topics;
         this.identity = identity;
         this.log = log;
-        this.purgedBeforeMs = purgedBeforeMs;
+        this.purged = new PurgedTime(purgedBeforeMs);
         this.nextSweepNs = System.nanoTime() + sweepInterval().toNanos();
     }
 
@@ -201,16 +193,12 @@ final class Truncation {
      * @param olderMs the time up to which the older checkpoint is erased
      */
     void onRemoved(KeptCheckpoints<TopicPartition> kept, long olderMs) {
-        // During a growth, a row that one partition has removed can remain in another.
-        boolean wasStable = olderMs >= context.stableSinceMs().get().orElse(Long.MAX_VALUE);
-        if (wasStable && !hasOrphans && olderMs > purgedBeforeMs && pending.size() < PENDING_MAX) {
+        if (!hasOrphans) {
             Map<TopicPartition, Long> limits = new HashMap<>(kept.older().startOffsets());
             limits.keySet().retainAll(topics.withObjectData());
-            pending.put(olderMs, limits);
+            purged.add(olderMs, limits, context.stableSinceMs().get());
         }
-        while (!pending.isEmpty() && hasReached(pending.firstEntry().getValue())) {
-            purgedBeforeMs = Math.max(purgedBeforeMs, pending.pollFirstEntry().getKey());
-        }
+        purged.advance(this::hasReached);
     }
 
     /** Returns whether the last truncation left no record before these offsets. */
@@ -224,7 +212,7 @@ final class Truncation {
      * still have to delete segment files. 0 if no such time is known.
      */
     long purgedBeforeMs() {
-        return purgedBeforeMs;
+        return purged.beforeMs();
     }
 
     private Duration sweepInterval() {

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +36,9 @@ public final class PurgeTask implements LeaderTask {
     private static final long RETRY_MS_MIN = 2_000;
     private static final long RETRY_MS_MAX = 300_000;
 
-    private final CyxConfig config;
-    private final ProcessContext process;
+    private final Duration deadline;
+    private final Supplier<PurgeContext> contexts;
+    private final Consumer<PurgeWaiting> waits;
     private final StorePurgeAgent agent;
     private @Nullable PurgeContext context;
     private @Nullable Purge purge;
@@ -50,8 +53,23 @@ public final class PurgeTask implements LeaderTask {
     private long publishedNs;
 
     public PurgeTask(CyxConfig config, ProcessContext process, StorePurgeAgent agent) {
-        this.config = config;
-        this.process = process;
+        this(
+                config.history().purgeDeadline(),
+                () -> connect(config, process),
+                waiting -> {
+                    var _ = PurgeContext.send(process.foregroundLog(), waiting);
+                },
+                agent);
+    }
+
+    PurgeTask(
+            Duration deadline,
+            Supplier<PurgeContext> contexts,
+            Consumer<PurgeWaiting> waits,
+            StorePurgeAgent agent) {
+        this.deadline = deadline;
+        this.contexts = contexts;
+        this.waits = waits;
         this.agent = agent;
     }
 
@@ -68,7 +86,7 @@ public final class PurgeTask implements LeaderTask {
         seenRequestOffset = state.requestOffset();
         long pauseMs;
         try {
-            pauseMs = advance(leader, state);
+            pauseMs = advance(leader, state, leader.stableSinceMs().isEmpty());
             retryMs = RETRY_MS_MIN;
         } catch (IOException | RuntimeException e) {
             if (Thread.interrupted()) {
@@ -104,10 +122,10 @@ public final class PurgeTask implements LeaderTask {
     }
 
     /** Returns the pause before the next call, in ms. */
-    private long advance(CheckpointLeader leader, PurgeState state)
+    long advance(CheckpointLeader leader, PurgeState state, boolean isGrowing)
             throws IOException, InterruptedException {
         // A growth could copy rows to where a pass has already been.
-        if (leader.stableSinceMs().isEmpty()) {
+        if (isGrowing) {
             abandonPass();
             if (state.isRequested() && state.requestOffset() > finishedOffset) {
                 publish("the growth of the partition count");
@@ -118,10 +136,7 @@ public final class PurgeTask implements LeaderTask {
             List<PurgesResponse> purges = context().pending(false);
             var pending =
                     PendingPurges.of(
-                            purges,
-                            state,
-                            config.history().purgeDeadline().toMillis(),
-                            System.currentTimeMillis());
+                            purges, state, deadline.toMillis(), System.currentTimeMillis());
             boolean isRequested = state.isRequested() && state.requestOffset() > finishedOffset;
             if (!isRequested && !pending.isDue()) {
                 return Math.min(IDLE_CHECK_MS_MAX, pending.deadlineMs() / 20);
@@ -146,7 +161,7 @@ public final class PurgeTask implements LeaderTask {
     /** Publishes the cause of the wait if it is new. Nothing depends on its delivery. */
     private void publish(String waitingFor) {
         if (!waitingFor.equals(published)) {
-            var _ = PurgeContext.send(process.foregroundLog(), new PurgeWaiting(waitingFor));
+            waits.accept(new PurgeWaiting(waitingFor));
             published = waitingFor;
             publishedNs = System.nanoTime();
         }
@@ -154,19 +169,21 @@ public final class PurgeTask implements LeaderTask {
 
     private PurgeContext context() {
         if (context == null) {
-            var own =
-                    new QueryEndpoint(
-                            config.machine().roleAddress(),
-                            config.machine().portOr(CyxConfig.Metadata.PORT));
-            context =
-                    new PurgeContext(
-                            process.kafka(),
-                            process.foregroundLog(),
-                            PurgeClient.connect(
-                                    List.of(own), TlsSection.files(config.tls()), QUERY_DEADLINE),
-                            () -> process.cluster().map(),
-                            Math.min(PackStore.LEASE_MS_MAX, config.ingest().lease().toMillis()));
+            context = contexts.get();
         }
         return context;
+    }
+
+    private static PurgeContext connect(CyxConfig config, ProcessContext process) {
+        var own =
+                new QueryEndpoint(
+                        config.machine().roleAddress(),
+                        config.machine().portOr(CyxConfig.Metadata.PORT));
+        return new PurgeContext(
+                process.kafka(),
+                process.foregroundLog(),
+                PurgeClient.connect(List.of(own), TlsSection.files(config.tls()), QUERY_DEADLINE),
+                () -> process.cluster().map(),
+                Math.min(PackStore.LEASE_MS_MAX, config.ingest().lease().toMillis()));
     }
 }
