@@ -13,5 +13,7 @@ public enum GrowthStep {
     /** A parent or a child accepts writes. */
     OPEN,
     /** A parent drops a batch of its hidden rows and its journal. */
-    PRUNE
+    PRUNE,
+    /** A parent learns that its children have copied more pages, and may journal more. */
+    RENEW
 }

@@ -795,7 +795,7 @@ public sealed interface ObjectCommand {
         /** Returns the new partition count. */
         int targetCount();
 
-        /** Returns the generation of the log from before the sender read any partition's state. */
+        /** Identifies a copy. It rises with the log's generation, and with each new journal. */
         long generation();
     }
 

@@ -116,7 +116,7 @@ final class GrowthDriver {
         lastAction = action;
         isCaughtUp = false;
         switch (action) {
-            case Advance advance -> advance(advance);
+            case Advance advance -> advance(advance, plan);
             case Copy copy -> copy(copy, plan);
         }
         return true;
@@ -164,9 +164,15 @@ final class GrowthDriver {
                 });
     }
 
-    private void advance(Advance advance) {
-        var command = new AdvanceGrowth(newId(), advance.targetCount(), generation, advance.step());
-        await(advance.partitions().stream().map(p -> append(p, command)).toList());
+    private void advance(Advance advance, GrowthPlan plan) {
+        List<CompletableFuture<?>> appends = new ArrayList<>();
+        for (int p : advance.partitions()) {
+            var command =
+                    new AdvanceGrowth(
+                            newId(), advance.targetCount(), plan.generationOf(p), advance.step());
+            appends.add(append(p, command));
+        }
+        await(appends);
     }
 
     private void copy(Copy copy, GrowthPlan plan) throws InterruptedException {
@@ -181,22 +187,28 @@ final class GrowthDriver {
                         calls.add(() -> copyPages(parent, children, plan, deadline)));
         List<MovingRowsResponse> lastPages = queries.inParallel(calls, deadline);
         isCaughtUp = lastPages.stream().allMatch(MovingRowsResponse::isLast);
+        if (!isCaughtUp && !copy.isSealed()) {
+            List<Integer> parents = IntStream.range(0, plan.count()).boxed().toList();
+            advance(new Advance(GrowthStep.RENEW, plan.layouts().size(), parents), plan);
+        }
         if (isCaughtUp && copy.isSealed()) {
             requireSameGeneration(); // Otherwise the children may have rows of two histories.
             List<CompletableFuture<?>> appends = new ArrayList<>();
             for (MovingRowsResponse page : lastPages) {
-                var end =
-                        new AdoptRows(
-                                newId(),
-                                plan.layouts().size(),
-                                generation,
-                                page.upTo(),
-                                page.upTo(),
-                                List.of(),
-                                page.layout().offsetBase());
-                page.children().stream()
-                        .filter(child -> copy.children().contains(child.partition()))
-                        .forEach(child -> appends.add(append(child.partition(), end)));
+                for (ChildRows child : page.children()) {
+                    if (copy.children().contains(child.partition())) {
+                        var end =
+                                new AdoptRows(
+                                        newId(),
+                                        plan.layouts().size(),
+                                        plan.generationOf(child.partition()),
+                                        page.upTo(),
+                                        page.upTo(),
+                                        List.of(),
+                                        page.layout().offsetBase());
+                        appends.add(append(child.partition(), end));
+                    }
+                }
             }
             await(appends);
         }
@@ -221,7 +233,7 @@ final class GrowthDriver {
                             new AdoptRows(
                                     newId(),
                                     plan.layouts().size(),
-                                    generation,
+                                    plan.generationOf(child.partition()),
                                     after,
                                     page.upTo(),
                                     child.rows(),

@@ -27,10 +27,13 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
+import io.cyxcloud.placement.object.core.JournalLease;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -64,6 +68,47 @@ class GrowthDriverTest {
         var cluster = new Cluster(400);
         cluster.finish();
         assertThat(cluster.appendCount.get()).isGreaterThan(appendCount() + 5 * TARGET);
+    }
+
+    @Test
+    void writesCannotOutrunTheCopy() throws Exception {
+        var cluster = new Cluster(250);
+        cluster.driveUntil("RENEW");
+        GrowthDriver driver = cluster.driver(TARGET);
+        for (int steps = 0; !cluster.trace.contains("SEAL"); steps++) {
+            assertThat(steps).isLessThan(10);
+            assertThat(cluster.flood()).isFalse();
+            driver.step();
+        }
+        assertThat(cluster.keys).hasSizeGreaterThan(250);
+        cluster.finish();
+    }
+
+    @Test
+    void writesDoNotWaitForAStalledCopy() throws Exception {
+        var cluster = new Cluster(250);
+        cluster.driveUntil("RENEW");
+        assertThat(cluster.flood()).isFalse();
+        cluster.clockMs.addAndGet(5_000);
+        assertThat(cluster.put()).isTrue();
+    }
+
+    @Test
+    void aLongStallEndsTheJournalAndRestartsTheCopy() throws Exception {
+        for (int keyCount : List.of(16, 400)) {
+            for (int parent : List.of(0, 1)) {
+                var cluster = new Cluster(keyCount);
+                cluster.driveUntil("rows");
+                cluster.placement.skipCommands(parent, JournalLease.COMMANDS_MAX);
+                IntStream.range(0, 16).forEach(_ -> assertThat(cluster.put()).isTrue());
+                var journal = new FindMovingRows(parent, Bytes.ofHex("7a"));
+                assertThat(cluster.placement.route().query(journal, GrowthDriver.TIMEOUT))
+                        .extracting("upTo")
+                        .isEqualTo(journal.after());
+                cluster.finish();
+                assertThat(cluster.trace).containsSubsequence("PRUNE", "BEGIN", "CLEAR", "last");
+            }
+        }
     }
 
     @Test
@@ -129,7 +174,8 @@ class GrowthDriverTest {
     }
 
     private static final class Cluster implements GrowthDriver.Cluster, CommandLog {
-        private final InMemoryPlacement placement = new InMemoryPlacement();
+        private final AtomicLong clockMs = new AtomicLong(System.currentTimeMillis());
+        private final InMemoryPlacement placement = new InMemoryPlacement(clockMs::incrementAndGet);
         private final Metadata client = placement.metadata();
         private final Set<String> keys = ConcurrentHashMap.newKeySet();
         private final List<String> trace = new CopyOnWriteArrayList<>();
@@ -172,7 +218,8 @@ class GrowthDriverTest {
             return ((LayoutResponse) response).layout();
         }
 
-        private void put() {
+        /** Returns false if the write has to wait. */
+        private boolean put() {
             String key = "key-" + keys.size();
             var dataKey =
                     new WrappedKey("k", Bytes.EMPTY, Bytes.ofHex("%016x".formatted(keys.size())));
@@ -182,10 +229,23 @@ class GrowthDriverTest {
                             new ObjectIdentity(new VersionId(UUID.randomUUID()), 1),
                             ObjectContent.withoutParts("e", Map.of(), body),
                             ObjectAttributes.DEFAULT);
-            client.execute(
+            send(
+                    Partitions.of(BUCKET, key, layout(0).count()),
                     CommitObject.withoutAnnotations(
                             newId(), BUCKET, key, version, new WriteCondition.Always()));
-            keys.add(key);
+            return client.object(BUCKET, key).isPresent() && keys.add(key);
+        }
+
+        /** Tries to write more than a round can copy, and returns whether all was accepted. */
+        boolean flood() {
+            return IntStream.range(0, 250).allMatch(_ -> put());
+        }
+
+        void driveUntil(String event) throws InterruptedException {
+            GrowthDriver driver = driver(TARGET);
+            while (!trace.contains(event)) {
+                assertThat(driver.step()).isTrue();
+            }
         }
 
         void send(int partition, ObjectCommand command) {

@@ -12,6 +12,7 @@ import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.object.core.JournalLease;
 import io.cyxcloud.placement.object.core.LayoutDecider;
 import io.cyxcloud.placement.row.ProposalsRow;
 import io.cyxcloud.placement.store.Rows;
@@ -62,23 +63,46 @@ public final class GrowthTables {
     /** Journals the writes of the command at an offset that children need. Call it before them. */
     void beginCommand(long offset) {
         rows.setWriteListener(
-                layout.phase() == GrowthPhase.COPYING ? key -> journal(key, offset) : null);
+                layout.phase() == GrowthPhase.COPYING && !lease().hasEnded(offset)
+                        ? (key, valueBytes) -> journal(key, valueBytes, offset)
+                        : null);
     }
 
-    private void journal(Bytes key, long offset) {
+    /** Returns whether a write with this timestamp must wait for the copy. */
+    boolean delaysWrites(long timestampMs) {
+        return layout.phase() == GrowthPhase.COPYING && lease().delaysWrites(timestampMs);
+    }
+
+    private JournalLease lease() {
+        return JournalLease.fromRow(
+                Objects.requireNonNull(rows.findBytes(ObjectKeys.journalLease())));
+    }
+
+    private void putLease(JournalLease lease) {
+        rows.putBytes(ObjectKeys.journalLease(), lease.toRow());
+    }
+
+    private void journal(Bytes key, int valueBytes, long offset) {
         int owner = RowOwners.of(key, layout.targetCount());
         if (owner != RowOwners.LOCAL && owner != partition) {
             rows.mark(ObjectKeys.journalEntry(offset, key));
+            putLease(lease().plus(key.get().length + valueBytes));
         }
     }
 
     /** Takes a step, unless it is out of turn. */
-    void advance(AdvanceGrowth command, long offset) {
+    void advance(AdvanceGrowth command, long offset, long timestampMs) {
         LayoutRow next = LayoutDecider.advance(layout, command, offset);
         if (next == null) {
             return;
         }
-        if (command.step() == GrowthStep.SEAL) {
+        if (layout.phase() == GrowthPhase.COPYING && lease().hasEnded(offset)) {
+            next = LayoutDecider.abandon(layout);
+        } else if (next.phase() == GrowthPhase.COPYING) {
+            putLease(
+                    new JournalLease(
+                            offset, command.step() == GrowthStep.RENEW ? timestampMs : 0, 0));
+        } else if (command.step() == GrowthStep.SEAL) {
             // The last page then always advances the children's cursors.
             rows.mark(ObjectKeys.journalEntry(offset, ObjectKeys.layout()));
         }
@@ -89,9 +113,11 @@ public final class GrowthTables {
                     case PRUNE ->
                             dropBatch(
                                     next,
-                                    at -> at.get()[0] == ObjectKeys.JOURNAL || isForeign(at, next),
+                                    at ->
+                                            at.get()[0] == ObjectKeys.JOURNAL
+                                                    || isForeign(at, layout),
                                     at -> replace(at, null));
-                    case BEGIN, SEAL, SWITCH, OPEN -> next;
+                    case BEGIN, RENEW, SEAL, SWITCH, OPEN -> next;
                 });
     }
 

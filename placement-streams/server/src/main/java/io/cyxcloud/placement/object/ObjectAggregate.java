@@ -162,7 +162,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                             && LayoutDecider.advance(growth.layout(), step, at.offset()) != null ->
                     new Change<>(
                             null, null, () -> open(step, at), List::of, () -> decide(step, at));
-            case AdvanceGrowth step -> accept(step, () -> growth.advance(step, at.offset()));
+            case AdvanceGrowth step ->
+                    accept(step, () -> growth.advance(step, at.offset(), at.timestampMs()));
             case AdoptRows page when isPaused -> accept(page, () -> growth.adopt(page));
             case AdoptRows late -> accept(late, () -> purgeAgain(late, at));
             case ProposeSettings proposal when isPaused ->
@@ -171,6 +172,8 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                     reject(sent, Rejection.WRITES_PAUSED, "the partition count is growing");
             case ForKey write when !growth.owns(write.bucket(), write.key()) ->
                     reject(sent, Rejection.WRONG_PARTITION, "another partition owns the key");
+            case ForKey _ when growth.delaysWrites(at.timestampMs()) ->
+                    reject(sent, Rejection.WRITES_PAUSED, "the new partitions are catching up");
             default -> decide(sent, at);
         };
     }
@@ -187,7 +190,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
 
     /** Reloads all that this task caches, because a child's rows arrived after the task began. */
     private void open(AdvanceGrowth step, InputRecord at) {
-        growth.advance(step, at.offset());
+        growth.advance(step, at.offset(), at.timestampMs());
         history.reload();
         clocks = new ClockTable(context.rows(), view.open());
         garbage = garbageOf(history.proposals());

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * 'd'  bucket(16) escaped-key command(16)         announced write: 1 if it claims, and its epoch(8)
  * 'e'  bucket(16) escaped-key sequence(8)         the key's object at the cuts since the previous
  *                                                 entry and up to this one; no value if it had none
- * 'f'  [1]                                        layout; with 1, the proposals that await OPEN
+ * 'f'  [1 or 2]                                   layout; proposals that await OPEN; journal lease
  * 'g'  bucket(16) escaped-key ~sequence(8)        version or delete marker that was deleted by its
  *      ~until(8)                                  id; no value after a purge of another version
  * 'h'  bucket(16) escaped-key version(16)         removed annotation; its text is in 'j'
@@ -112,6 +112,10 @@ final class ObjectKeys {
 
     static Bytes deferredProposals() {
         return new KeyBuilder(LAYOUT).number(1, 1).key();
+    }
+
+    static Bytes journalLease() {
+        return new KeyBuilder(LAYOUT).number(2, 1).key();
     }
 
     static Bytes journalEntry(long offset, Bytes row) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
@@ -38,7 +38,7 @@ public final class Rows {
     private final KeyValueStore<Bytes, byte[]> store;
     private volatile @Nullable DigestScan digestScan;
     private volatile @Nullable Predicate<Bytes> hidden;
-    private @Nullable Consumer<Bytes> writeListener;
+    private @Nullable ObjIntConsumer<Bytes> writeListener;
     private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
     private final AtomicLong cachedBytes = new AtomicLong();
     private final NavigableMap<Bytes, QueueHead> queues = new ConcurrentSkipListMap<>();
@@ -146,8 +146,8 @@ public final class Rows {
         hidden = isHidden;
     }
 
-    /** Registers the receiver of each key that is written or dropped. Null unregisters it. */
-    public void setWriteListener(@Nullable Consumer<Bytes> listener) {
+    /** Registers the receiver of each changed key and its new size. Null unregisters it. */
+    public void setWriteListener(@Nullable ObjIntConsumer<Bytes> listener) {
         writeListener = listener;
     }
 
@@ -243,7 +243,7 @@ public final class Rows {
 
     private void write(Bytes key, byte @Nullable [] row) {
         if (writeListener != null) {
-            writeListener.accept(key);
+            writeListener.accept(key, row == null ? 0 : row.length);
         }
         DigestScan active = digestScan;
         if (active != null && active.hasPassed(key)) {

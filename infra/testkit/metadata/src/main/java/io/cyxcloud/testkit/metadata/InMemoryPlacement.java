@@ -111,6 +111,12 @@ public final class InMemoryPlacement implements CommandLog {
                 new InMemoryTask(processor, kind.store(), number, origin.get(partition)));
     }
 
+    /** Advances an object partition as if it had applied this many commands without effect. */
+    public synchronized void skipCommands(int partition, long count) {
+        task(Topics.OBJECT_COMMANDS, partition).skipOffsets(count);
+        var _ = appendTick(partition);
+    }
+
     /** Returns a route for queries to single partitions. */
     public MetadataRoute route() {
         return new Route();

@@ -48,6 +48,10 @@ final class InMemoryTask {
         processor.init(context);
     }
 
+    void skipOffsets(long count) {
+        endOffset += count;
+    }
+
     /** Returns the offset of the next command. */
     long endOffset() {
         return endOffset;

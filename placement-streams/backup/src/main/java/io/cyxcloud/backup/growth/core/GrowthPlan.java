@@ -41,6 +41,11 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
         return layouts.getFirst().count();
     }
 
+    /** Identifies a child's copy. A recovery or a new journal in its parent starts another. */
+    public long generationOf(int child) {
+        return (generation << Integer.SIZE) + layouts.get(child % count()).generation();
+    }
+
     /** Returns whether keys have two owners or none, which only lost commands can cause. */
     public boolean isBroken() {
         int highest = layouts.stream().mapToInt(LayoutRow::count).max().orElseThrow();
@@ -84,22 +89,26 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
     /** The steps until the first partition switches. It takes each of them first. */
     private Optional<Action> grow(boolean isCaughtUp) {
         int target = layouts.size();
-        Predicate<LayoutRow> stale =
-                in(GrowthPhase.ADOPTING)
-                        .and(one -> one.generation() != generation)
-                        .or(in(GrowthPhase.CLEARING));
+        List<Integer> stale =
+                IntStream.range(count(), target).filter(this::isStale).boxed().toList();
         List<Integer> adopting = find(count(), target, in(GrowthPhase.ADOPTING));
         boolean isCopying = layouts.getFirst().phase() == GrowthPhase.COPYING;
         return advance(GrowthStep.BEGIN, target, find(0, 1, in(GrowthPhase.STABLE)))
                 .or(() ->
                         advance(GrowthStep.BEGIN, target, find(1, count(), in(GrowthPhase.STABLE))))
-                .or(() -> advance(GrowthStep.CLEAR, target, find(count(), target, stale)))
+                .or(() -> advance(GrowthStep.CLEAR, target, stale))
                 .or(() -> copy(isCopying && !isCaughtUp ? adopting : List.of(), false))
                 .or(() -> advance(GrowthStep.SEAL, target, find(0, 1, in(GrowthPhase.COPYING))))
                 .or(() ->
                         advance(GrowthStep.SEAL, target, find(1, count(), in(GrowthPhase.COPYING))))
                 .or(() -> copy(adopting, true))
                 .or(() -> advance(GrowthStep.SWITCH, target, List.of(0)));
+    }
+
+    private boolean isStale(int child) {
+        LayoutRow one = layouts.get(child);
+        return one.phase() == GrowthPhase.CLEARING
+                || (one.phase() == GrowthPhase.ADOPTING && one.generation() != generationOf(child));
     }
 
     private List<Integer> find(int from, int to, Predicate<LayoutRow> test) {

@@ -7,7 +7,7 @@ import io.cyxcloud.events.value.Bytes;
  *
  * @param count the partition count under which it owns keys; 0 until a child has all its rows
  * @param targetCount the count after the current growth, or else {@code count}
- * @param generation the generation of the log in which a child adopted its rows
+ * @param generation that of the copy that a child adopts; in a parent, the journals given up
  * @param cursor the last key of the parent's store that was adopted or pruned; empty for none
  * @param offsetBase added to command offsets wherever they must rise for a key across a growth
  */

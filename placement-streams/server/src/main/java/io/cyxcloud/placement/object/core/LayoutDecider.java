@@ -26,7 +26,12 @@ public final class LayoutDecider {
         return switch (command.step()) {
             case BEGIN ->
                     new LayoutRow(
-                            GrowthPhase.COPYING, layout.count(), target, 0, Bytes.EMPTY, base);
+                            GrowthPhase.COPYING,
+                            layout.count(),
+                            target,
+                            layout.generation(),
+                            Bytes.EMPTY,
+                            base);
             case CLEAR ->
                     new LayoutRow(
                             GrowthPhase.CLEARING,
@@ -40,17 +45,20 @@ public final class LayoutDecider {
                             GrowthPhase.SEALED,
                             layout.count(),
                             target,
-                            0,
+                            layout.generation(),
                             Bytes.EMPTY,
                             base + offset + 1);
             case SWITCH ->
                     new LayoutRow(GrowthPhase.SWITCHED, target, target, 0, Bytes.EMPTY, base);
             case OPEN ->
-                    with(
-                            layout,
+                    new LayoutRow(
                             hidesRows(layout) ? GrowthPhase.PRUNING : GrowthPhase.STABLE,
-                            Bytes.EMPTY);
-            case PRUNE -> layout;
+                            target,
+                            target,
+                            0,
+                            Bytes.EMPTY,
+                            base);
+            case PRUNE, RENEW -> layout;
         };
     }
 
@@ -68,11 +76,23 @@ public final class LayoutDecider {
                             ? command.generation() >= layout.generation()
                             : phase == GrowthPhase.ADOPTING
                                     && command.generation() > layout.generation();
-            case SEAL -> isCurrent && phase == GrowthPhase.COPYING;
+            case SEAL, RENEW -> isCurrent && phase == GrowthPhase.COPYING;
             case SWITCH -> isCurrent && phase == GrowthPhase.SEALED;
             case OPEN -> isCurrent && phase == GrowthPhase.SWITCHED;
             case PRUNE -> isCurrent && phase == GrowthPhase.PRUNING;
         };
+    }
+
+    /** Returns the layout of a parent that drops an incomplete journal, to begin again. */
+    public static LayoutRow abandon(LayoutRow layout) {
+        int count = layout.count();
+        return new LayoutRow(
+                GrowthPhase.PRUNING,
+                count,
+                count,
+                layout.generation() + 1,
+                Bytes.EMPTY,
+                layout.offsetBase());
     }
 
     /** Returns the layout after clearing or pruning up to a cursor, which is empty at the end. */
