@@ -228,14 +228,7 @@ final class GrowthModelTest {
                 send(new ChangeClone(at.command(), BUCKET, id, CloneStep.RESUME, 0));
                 family.add(id);
             }
-            case 1 ->
-                    send(
-                            new ChangeClone(
-                                    at.command(),
-                                    BUCKET,
-                                    member,
-                                    random.nextBoolean() ? CloneStep.DROP : CloneStep.SWEEP,
-                                    0));
+            case 1 -> complete(member, random.nextBoolean() ? CloneStep.DROP : CloneStep.SWEEP);
             case 2 -> send(Given.purge(at.command(), member, key, null));
             case 3 -> send(new TrimHistory(at.command(), random.nextInt(1_000), "test"));
             case 4, 5, 6 ->
@@ -261,6 +254,18 @@ final class GrowthModelTest {
         if (command instanceof FenceBucket fence) {
             send(new UnfenceBucket(at.command(), BUCKET, fence.deletion()));
         }
+    }
+
+    /** A sweep stops after each purge, so partitions need different numbers of steps. */
+    private void complete(BucketId clone, CloneStep step) {
+        long nowMs = Math.max(at.nowMs, fixed.nowMs);
+        Object cursors;
+        do {
+            cursors = fixed.objects.getFirst().rows("D");
+            at.nowMs = nowMs;
+            fixed.nowMs = nowMs;
+            send(new ChangeClone(at.command(), BUCKET, clone, step, 0));
+        } while (!cursors.equals(fixed.objects.getFirst().rows("D")));
     }
 
     private static ApplyBucketRules replicated(ApplyBucketRules apply) {
@@ -343,8 +348,8 @@ final class GrowthModelTest {
                         .sorted()
                         .toList());
         assertThat(at.objects)
-                .allMatch(task ->
-                        task.rows("BCLMNYrs").equals(fixed.objects.getFirst().rows("BCLMNYrs")));
+                .map(task -> task.rows("BCLMNYrs"))
+                .containsOnly(fixed.objects.getFirst().rows("BCLMNYrs"));
         assertSame(one -> views(one).map(ObjectView::unpacked).reduce(StoredSize::plus));
         assertSame(one -> queues(one).map(UnreplicatedResponse::total).reduce(StoredSize::plus));
         assertSame(one -> queues(one).mapToLong(UnreplicatedResponse::failedCount).sum());
