@@ -48,12 +48,15 @@ public final class EventRoutes {
                                 query.bucket(),
                                 query.disk(),
                                 query.principal()));
-        long toMs = Objects.requireNonNullElse(query.toMs(), System.currentTimeMillis() + 1);
         return LogSearches.of(cluster)
                 .run(kafka -> {
                     try (LogSource source = new LogSource(kafka, filter)) {
                         return EventSearch.page(
-                                source, query.fromMs(), toMs, query.oldestFirst(), query.cursor());
+                                source,
+                                query.fromMs(),
+                                query.toMs(),
+                                query.oldestFirst(),
+                                query.cursor());
                     }
                 });
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches Kafka and the archive in windows of time, one window per call. Each boundary maps to one
  * offset per partition, so adjacent windows neither overlap nor leave a gap, even if timestamps are
- * out of order. Blocking; for one call.
+ * out of order. The newest window also has the late events. Blocking; for one call.
  */
 final class EventSearch {
     static final int PAGE_MAX = 200;
@@ -24,6 +24,9 @@ final class EventSearch {
 
         /** Reads the matching events of a window. */
         void read(long fromMs, long toMs, Consumer<PublicEvent> sink);
+
+        /** Reads the matching events that precede a time, but follow its offsets. */
+        default void readLate(long toMs, Consumer<PublicEvent> sink) {}
     }
 
     private EventSearch() {}
@@ -33,7 +36,12 @@ final class EventSearch {
      * and the events already returned.
      */
     static EventApi.EventPage page(
-            Source source, long fromMs, long toMs, boolean oldestFirst, @Nullable String cursor) {
+            Source source,
+            long fromMs,
+            @Nullable Long endMs,
+            boolean oldestFirst,
+            @Nullable String cursor) {
+        long toMs = endMs == null ? System.currentTimeMillis() + 1 : endMs;
         if (fromMs < 0 || toMs < fromMs) {
             throw AdminException.invalid("the time range must start before it ends");
         }
@@ -55,23 +63,25 @@ final class EventSearch {
                         oldestFirst
                                 ? PublicEvent.OLDEST_FIRST
                                 : PublicEvent.OLDEST_FIRST.reversed());
-        source.read(
-                Math.min(near, far),
-                Math.max(near, far),
+        Consumer<PublicEvent> sink =
                 event -> {
-                    found.add(event);
-                    if (found.size() > skipped + PAGE_MAX + 1) {
+                    if (event.timestampMs() >= fromMs
+                            && found.add(event)
+                            && found.size() > skipped + PAGE_MAX + 1) {
                         found.removeLast();
                     }
-                });
+                };
+        source.read(Math.min(near, far), Math.max(near, far), sink);
+        boolean isLast =
+                far == last || (oldestFirst && source.offsetSum(far) == source.offsetSum(last));
+        // An end that moves with each page would shift the events that the cursor skips.
+        if (endMs != null && (oldestFirst ? isLast : near == toMs)) {
+            source.readLate(toMs, sink);
+        }
         String next =
                 found.size() > skipped + PAGE_MAX
                         ? near + "-" + far + "-" + (skipped + PAGE_MAX)
-                        : far == last
-                                        || (oldestFirst
-                                                && source.offsetSum(far) == source.offsetSum(last))
-                                ? null
-                                : Long.toString(far);
+                        : isLast ? null : Long.toString(far);
         return new EventApi.EventPage(
                 found.stream().skip(skipped).limit(PAGE_MAX).map(PublicEvent::line).toList(), next);
     }

@@ -72,14 +72,15 @@ public final class LogSearches {
             FoldCommits.awaitEvents(kafka, AggregateKind.OBJECTS);
             try (LogSource source = new LogSource(kafka, filter)) {
                 long startMs = EventSearch.boundary(source, toMs, fromMs);
-                source.read(
-                        startMs,
-                        toMs,
+                Consumer<PublicEvent> inRange =
                         event -> {
-                            if (event.value() instanceof ObjectEvent value) {
+                            if (event.timestampMs() >= startMs
+                                    && event.value() instanceof ObjectEvent value) {
                                 sink.accept(value, event.timestampMs());
                             }
-                        });
+                        };
+                source.read(startMs, toMs, inRange);
+                source.readLate(toMs, inRange);
                 return startMs;
             }
         });

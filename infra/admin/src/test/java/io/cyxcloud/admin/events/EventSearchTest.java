@@ -67,9 +67,9 @@ class EventSearchTest {
 
     @Test
     void rejectsAnInvalidCursorOrRange() {
-        assertThatThrownBy(() -> EventSearch.page(source, 0, 1, false, "x"))
+        assertThatThrownBy(() -> EventSearch.page(source, 0, 1L, false, "x"))
                 .hasMessageContaining("invalid cursor");
-        assertThatThrownBy(() -> EventSearch.page(source, 2, 1, false, null))
+        assertThatThrownBy(() -> EventSearch.page(source, 2, 1L, false, null))
                 .hasMessageContaining("time range");
     }
 }
