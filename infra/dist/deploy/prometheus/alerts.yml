@@ -32,6 +32,15 @@ groups:
             If a failed disk does not return within repair.grace, its shards are rebuilt on other disks. After an hour,
             either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare
             disk. A cluster needs one more disk than its widest storage class has shards.
+      - alert: CyxCloudRedundancyUnknown
+        expr: count(cyxcloud_cluster_chunks{state="unknown"}) > 0
+        for: 30m
+        labels: {severity: page}
+        annotations:
+          summary: "The chunk counts have been incomplete for 30 minutes, and may omit unreadable data"
+          runbook: >-
+            `./cyxcloud verify` lists the data that is unreadable. The counts wait for the scan of a disk that failed or
+            returned, for a history trim, or for garbage collection, whose backlog `./cyxcloud status` shows.
       - alert: CyxCloudUnavailable
         expr: max(cyxcloud_cluster_state) == 2
         for: 2m

@@ -6,6 +6,7 @@ import io.cyxcloud.admin.status.core.HealthVerdict;
 import io.cyxcloud.admin.status.core.RedundancySummary;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.Metric;
@@ -132,7 +133,7 @@ public final class ClusterMeters {
                 .toList();
     }
 
-    private static List<Row<?>> rows(RedundancySummary redundancy) {
+    static List<Row<?>> rows(RedundancySummary redundancy) {
         Map<Tags, Long> counts = new LinkedHashMap<>();
         for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             for (ChunkCount level : one.levels()) {
@@ -143,6 +144,12 @@ public final class ClusterMeters {
                                 state(level, redundancy.recounting()));
                 counts.merge(tags, level.chunkCount(), Long::sum);
             }
+        }
+        if (redundancy.recounting()) {
+            // The alert needs a series even if every chunk is degraded or omitted.
+            counts.putIfAbsent(
+                    Metric.CLUSTER_CHUNKS.tags(ChunkCoding.UNKNOWN.storageClass(), 0, "unknown"),
+                    0L);
         }
         return counts.entrySet().stream()
                 .<Row<?>>map(one -> Row.of(one.getKey(), one.getValue()))

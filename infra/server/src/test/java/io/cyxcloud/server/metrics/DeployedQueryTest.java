@@ -105,8 +105,11 @@ class DeployedQueryTest {
             }
             var _ = new RepairMeters(group);
             CheckpointMeters.watch(group, () -> Optional.of(CheckpointStatus.NONE));
-            new ClusterMeters(group).update(chunksOfEveryKind());
-            return Exposition.parse(monitor.meters().scrape());
+            ClusterMeters cluster = new ClusterMeters(group);
+            cluster.update(chunksOfEveryKind(true));
+            String recounting = monitor.meters().scrape();
+            cluster.update(chunksOfEveryKind(false));
+            return Exposition.parse(recounting + monitor.meters().scrape());
         }
     }
 
@@ -117,7 +120,7 @@ class DeployedQueryTest {
                 false, "", 4);
     }
 
-    private static ClusterStatus chunksOfEveryKind() {
+    private static ClusterStatus chunksOfEveryKind(boolean isRecounting) {
         return new ClusterStatus(
                 0,
                 ClusterMap.EMPTY,
@@ -165,7 +168,7 @@ class DeployedQueryTest {
                                         1,
                                         List.of())),
                         0,
-                        false),
+                        isRecounting),
                 null,
                 new PendingPurges(1, 1_000, 60_000, "", List.of()),
                 List.of(),

@@ -97,6 +97,7 @@ final class ChunkCountQuery {
         return status.isTrimming()
                 || (budget <= 0
                         && (!status.isSwept()
+                                || status.mayHavePostponed()
                                 || outdated.entrySet().stream()
                                         .anyMatch(one -> isDeleted(one.getKey(), one.getValue()))));
     }

@@ -551,6 +551,13 @@ public final class QueryService implements MetadataRoute {
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
         barrier.awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        var counted = view.counts(find.disks(), System.currentTimeMillis());
+        if (counted.counts().stream()
+                .noneMatch(one -> one.isDegraded() && one.lossesSurvived() < 0)) {
+            return counted;
+        }
+        // A replay may fold the deletion of a generation before the event that made it obsolete.
+        barrier.awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         return view.counts(find.disks(), System.currentTimeMillis());
     }
 

@@ -10,6 +10,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -23,11 +24,14 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.testkit.RecordCopy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,12 +124,7 @@ class ChunkCountsTest {
         PackFixture at = new PackFixture(directory);
         for (int i = 0; i <= 2_100; i++) {
             var chunk = new ChunkId(acknowledged(at, 6).streams().getFirst().stream(), 0);
-            for (int index = 0; index < 3; index++) {
-                at.shardEvents.append(
-                        new ShardDeleted(
-                                new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),
-                        at.nowMs);
-            }
+            erase(at, chunk.stream());
             if (i > 0) {
                 at.placements.append(new StreamAbandoned(chunk.stream(), at.nowMs), at.nowMs);
             }
@@ -138,6 +137,41 @@ class ChunkCountsTest {
             at.chunks.punctuate(at.nowMs);
         }
         assertCounts(at, 3, 1);
+    }
+
+    @Test
+    void aPostponedOrphanBehindManyDueStreamsIsNoLoss(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        StreamId orphan = acknowledged(at, 6).streams().getFirst().stream();
+        erase(at, orphan);
+        at.advance(59);
+        at.nowMs += 5 * PackFixture.MINUTE_MS;
+        for (int i = 0; i < 2_000; i++) {
+            at.placements.append(
+                    StreamWrites.placed(
+                            Given.stream(10_000 + i, 400).stream(), at.nowMs, at.nowMs + 1_000),
+                    at.nowMs);
+        }
+        at.broadcast(() -> new IdleTick(at.command()));
+        at.chunks.drain();
+        at.chunks.punctuate(at.nowMs + PackFixture.HORIZON_MS);
+
+        assertThat(counts(at).counts()).noneMatch(ChunkCount::isDegraded);
+        assertThat(counts(at).recounting()).isTrue();
+    }
+
+    @Test
+    void aLossIsReportedOnlyAfterAllPlacementsAreFolded(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        erase(at, acknowledged(at, 6).streams().getFirst().stream());
+        at.sweep();
+        var _ = at.streamed();
+        at.placementsEnd = 2;
+
+        assertThat(at.queries.query(new FindChunkCounts(0, List.of()), Duration.ofMillis(50)))
+                .isInstanceOf(UnavailableResponse.class);
+        at.sweep();
+        assertThat(at.metadata.chunkCounts(0).counts()).anyMatch(ChunkCount::isDegraded);
     }
 
     @Test
@@ -231,5 +265,15 @@ class ChunkCountsTest {
             at.shardEvents.append(StreamWrites.stored(stream, index, at.nowMs), at.nowMs);
         }
         return body;
+    }
+
+    private static void erase(PackFixture at, StreamId stream) {
+        var chunk = new ChunkId(stream, 0);
+        for (int index = 0; index < 3; index++) {
+            at.shardEvents.append(
+                    new ShardDeleted(
+                            new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),
+                    at.nowMs);
+        }
     }
 }

@@ -115,6 +115,9 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     /** Whether the stream events of each command are delivered twice. */
     boolean repeatsEvents;
 
+    /** The offset of placements for which queries wait. */
+    long placementsEnd;
+
     private final List<TopicLog<ObjectCommand>> commands = new ArrayList<>();
     final TopicLog<ShardEvent> shardEvents = new TopicLog<>(Topics.SHARD_EVENTS, 0);
     final TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
@@ -481,8 +484,8 @@ final class PackFixture implements CommandLog, EndOffsetSource {
 
     @Override
     public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
-        if (topic.equals(Topics.BUCKET_COMMANDS)) {
-            return CompletableFuture.completedFuture(0L);
+        if (topic.equals(Topics.PLACEMENTS)) {
+            return CompletableFuture.completedFuture(placementsEnd);
         }
         return CompletableFuture.completedFuture(0L); // Commands are applied on append.
     }
