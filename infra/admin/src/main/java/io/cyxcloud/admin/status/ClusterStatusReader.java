@@ -19,6 +19,7 @@ import io.cyxcloud.admin.status.core.RepairsFold;
 import io.cyxcloud.admin.status.core.RolesFold;
 import io.cyxcloud.admin.status.core.StoredTotals;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
+import io.cyxcloud.backup.growth.core.CountMismatch;
 import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.disk.Heartbeat;
@@ -103,6 +104,8 @@ public final class ClusterStatusReader implements AutoCloseable {
     /** The clients, and the brokers' partition count when they were opened. */
     private record Metadata(StateCounts counts, PurgeClient purgeClient, int partitionCount) {}
 
+    private record Brokers(LogRedundancy replicas, Optional<CountMismatch> mismatch) {}
+
     private record Folded(
             List<RepairInFlight> repairs,
             long rebuilt,
@@ -144,7 +147,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final StatusSource<List<Alert>> quarantine;
     private final StatusSource<CheckpointStatus> checkpoints;
     private final StatusSource<LogRates> rates;
-    private final StatusSource<LogRedundancy> replicas;
+    private final StatusSource<Brokers> replicas;
     private final StatusSource<List<Alert>> brokerDisks;
     private final StatusSource<Metadata> metadata;
     private final StatusSource<LayoutRow> layouts;
@@ -204,7 +207,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         this.replicas =
                 source(() -> {
                     var reader = new LogRedundancyReader(brokers());
-                    return new Connection<>(reader::read, reader::close);
+                    return new Connection<>(
+                            () -> new Brokers(reader.read(), reader.mismatch()), reader::close);
                 });
         this.brokerDisks =
                 source(() -> {
@@ -289,7 +293,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         }
         Optional<StoredTotals> totals = await(storedRead, queryEndNs);
         Optional<PendingPurges> pending = await(purgesRead, queryEndNs);
-        Optional<LogRedundancy> logReplicas = await(replicasRead, endNs);
+        Optional<Brokers> described = await(replicasRead, endNs);
+        Optional<LogRedundancy> logReplicas = described.map(Brokers::replicas);
         LogRates perSecond = await(ratesRead, endNs).orElse(new LogRates(0, 0));
         await(disksRead, endNs).or(brokerDisks::last).ifPresent(alerts::addAll);
         awaitConfirmations(startNs + Math.min(timeout.toNanos(), CONFIRMATION_WAIT.toNanos()));
@@ -306,9 +311,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         logReplicas.flatMap(LogRedundancy::alert).ifPresent(alerts::add);
         pending.flatMap(PendingPurges::alert).ifPresent(alerts::add);
         List<String> faults = new ArrayList<>(findings.get());
-        if (totals.isPresent() && !totals.get().layout().phase().isWritable()) {
-            faults.add("writes wait while the partition count switches");
-        }
+        described.flatMap(Brokers::mismatch).map(CountMismatch::finding).ifPresent(faults::add);
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),

@@ -1,6 +1,8 @@
 package io.cyxcloud.admin.status;
 
 import io.cyxcloud.admin.status.core.LogRedundancy;
+import io.cyxcloud.backup.growth.GrowingTopics;
+import io.cyxcloud.backup.growth.core.CountMismatch;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -39,6 +43,7 @@ public final class LogRedundancyReader implements AutoCloseable {
     private static final int TIMEOUT_MS = 2_000;
 
     private final Admin admin;
+    private volatile boolean hasGrown;
 
     public LogRedundancyReader(CyxConfig.Kafka config) {
         this.admin =
@@ -78,6 +83,19 @@ public final class LogRedundancyReader implements AutoCloseable {
                 ids.addAll(partitions.getLast().replicas());
             }
         }
+        Map<String, TopicDescription> described = AdminFutures.get(topics);
+        hasGrown =
+                Topics.ALL.stream()
+                                .filter(topic ->
+                                        Topics.grows(topic)
+                                                || topic.equals(Topics.WITH_INITIAL_COUNT))
+                                .map(topic ->
+                                        Objects.requireNonNull(described.get(topic.name()))
+                                                .partitions()
+                                                .size())
+                                .distinct()
+                                .count()
+                        > 1;
         // Kafka before 4.0 cannot list the brokers that are down.
         List<Node> nodes = new ArrayList<>(orElse(registered.nodes(), List.of()));
         if (nodes.isEmpty()) {
@@ -93,6 +111,11 @@ public final class LogRedundancyReader implements AutoCloseable {
                         .map(id -> replica(id, nodes, combined && voters.contains(id)))
                         .toList(),
                 partitions);
+    }
+
+    /** Checks the partition counts, unless the last {@link #read} found the initial ones. */
+    Optional<CountMismatch> mismatch() throws InterruptedException {
+        return hasGrown ? GrowingTopics.mismatch(admin) : Optional.empty();
     }
 
     private static LogRedundancy.Partition partition(

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.growth;
 
+import io.cyxcloud.backup.growth.core.CountMismatch;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -37,6 +40,20 @@ public final class GrowingTopics {
 
     /** Returns the names of those that exist with another partition count. */
     static List<String> unequalTo(Admin admin, int count) throws InterruptedException {
+        return counts(admin).entrySet().stream()
+                .filter(topic -> topic.getValue() != count)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Checks for counts that were set directly in Kafka. */
+    public static Optional<CountMismatch> mismatch(Admin admin) throws InterruptedException {
+        var fixed = admin.describeTopics(List.of(Topics.WITH_INITIAL_COUNT.name())).allTopicNames();
+        int initialCount = AdminFutures.get(fixed).values().iterator().next().partitions().size();
+        return CountMismatch.find(initialCount, counts(admin).values());
+    }
+
+    private static Map<String, Integer> counts(Admin admin) throws InterruptedException {
         List<String> names = new ArrayList<>();
         Topics.ALL.stream().filter(Topics::grows).map(Topic::name).forEach(names::add);
         for (AggregateKind kind : List.of(AggregateKind.OBJECTS, AggregateKind.CHUNKS)) {
@@ -47,8 +64,8 @@ public final class GrowingTopics {
                         RepairService.applicationId(), RepairTopology.REPAIR_STORE));
         names.retainAll(AdminFutures.get(admin.listTopics().names()));
         return AdminFutures.get(admin.describeTopics(names).allTopicNames()).values().stream()
-                .filter(topic -> topic.partitions().size() != count)
-                .map(TopicDescription::name)
-                .toList();
+                .collect(
+                        Collectors.toMap(
+                                TopicDescription::name, topic -> topic.partitions().size()));
     }
 }

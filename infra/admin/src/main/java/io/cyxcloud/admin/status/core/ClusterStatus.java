@@ -88,7 +88,12 @@ public record ClusterStatus(
                         ? List.of(
                                 "the log's redundancy is unknown: its controller did not describe the replicas")
                         : List.of();
-        return findings.and(HealthVerdict.of(map, disks, redundancy))
+        List<String> paused =
+                stored == null || stored.layout().phase().isWritable()
+                        ? List.of()
+                        : List.of("writes wait while the partition count switches");
+        return findings.and(HealthVerdict.of(List.of(), paused))
+                .and(HealthVerdict.of(map, disks, redundancy))
                 .and(HealthVerdict.of(List.of(), unknown))
                 .with(alerts)
                 .and(roles);

@@ -17,6 +17,8 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.placement.api.row.GrowthPhase;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.chunk.core.ChunkLevels;
 import io.cyxcloud.placement.chunk.core.ChunkTally;
 import io.cyxcloud.placement.chunk.core.UnavailableDisks;
@@ -66,6 +68,15 @@ class ClusterStatusTest {
             String disks, String replicas, int minInSync, int k, int m, int shards, String text) {
         log = LogRedundancyTest.log(replicas, minInSync);
         assertThat(status(disks, k, m, shards).summary().getFirst()).contains(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COPYING, HEALTHY", "SEALED, DEGRADED", "SWITCHED, DEGRADED", "PRUNING, HEALTHY"})
+    void isNotHealthyWhileWritesWaitForAGrowth(GrowthPhase phase, HealthVerdict.State state) {
+        var stored =
+                new StoredTotals(0, 0, 0, RecordCopy.with(LayoutRow.initial(0, 1), "phase", phase));
+        assertThat(RecordCopy.with(fourDisks(), "stored", stored).verdict().state())
+                .isEqualTo(state);
     }
 
     @Test
