@@ -94,6 +94,17 @@ class WriteCostTest implements MetadataRoute {
     }
 
     @Test
+    void commandsAfterTheDeadlineFailSeparatelyAndAreNotAppended() {
+        putAll();
+        metadata = new RoutedMetadata(this, at, Duration.ZERO);
+
+        assertThat(deleteAll())
+                .hasSameSizeAs(KEYS)
+                .allMatch(reply -> reply.exceptionNow() instanceof MetadataUnavailableException);
+        assertThat(KEYS).allMatch(key -> at.metadata.object(at.bucket, key).isPresent());
+    }
+
+    @Test
     void pausedCommandsAreRepeated() {
         var paused = new ObjectRejected(Rejection.WRITES_PAUSED, "");
         owner =

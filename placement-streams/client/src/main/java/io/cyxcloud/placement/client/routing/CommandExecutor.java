@@ -109,7 +109,13 @@ public final class CommandExecutor {
         Map<Integer, List<Sent>> byPartition = new HashMap<>();
         List<CompletableFuture<ObjectReply>> replies = new ArrayList<>(batch.size());
         for (ObjectCommand.ForKey command : batch) {
-            var _ = deadline.remaining(); // Each append can block for seconds.
+            if (deadline.isExpired()) { // Each append can block for seconds.
+                replies.add(
+                        CompletableFuture.failedFuture(
+                                new MetadataUnavailableException(
+                                        "the log did not respond in time")));
+                continue;
+            }
             byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
             int partition = RecordKeys.partition(recordKey, partitionCount);
             var sent =
