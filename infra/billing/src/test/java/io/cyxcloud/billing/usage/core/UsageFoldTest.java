@@ -172,6 +172,25 @@ class UsageFoldTest {
                 .containsExactly(new AccountUsage(AccountKind.TENANT, "o", 100 + 24 * 10, 0, 0));
     }
 
+    @Test
+    void aNegativeShareCountsFromItsOwnTimeEvenIfItArrivesLate() {
+        BucketId bucket = new BucketId(new UUID(0, 1));
+        BucketOwnership buckets = new BucketOwnership();
+        buckets.apply(
+                new BucketCreated(new CommandId(new UUID(0, 0)), "b", bucket, "o", "", 0, false),
+                0);
+        DayRange days = DayRange.of(Day.of(0), Day.of(0));
+        UsageFold fold = new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
+
+        fold.apply(new SharedSizeChanged(bucket, 0, 2, 100), 0);
+        fold.apply(new SharedSizeChanged(bucket, 0, 0, 0), Day.LENGTH_MS);
+        fold.apply(new SharedSizeChanged(bucket, 1, -1, -30), 3_600_000);
+        fold.apply(new SharedSizeChanged(bucket, 1, -2, -100), 7_200_000);
+
+        assertThat(fold.statements().getFirst().lines())
+                .containsExactly(new AccountUsage(AccountKind.TENANT, "o", 100 + 70, 0, 0));
+    }
+
     /** At certain sizes, a hash table resizes even when it is only accessed with existing keys. */
     @Test
     void countsEachBucketOnceForAnyBucketCount() {

@@ -28,7 +28,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the row changes of relocations, without a database. */
+/** Tests the row changes of object events, without a database. */
 class ObjectRowsTest {
     private static final UUID PACK = new UUID(0, 1);
     private static final BucketId BUCKET = new BucketId(new UUID(0, 2));
@@ -67,6 +67,16 @@ class ObjectRowsTest {
     @Test
     void relocatingARemovedVersionLeavesItsSuccessorAlone() {
         assertThat(changes(committed(), relocated(true))).isEqualTo(changes(committed()));
+    }
+
+    @Test
+    void aNegativeShareHasItsOwnRow() {
+        assertThat(
+                        changes(
+                                new ObjectEvent.SharedSizeChanged(BUCKET, 0, 2, 20),
+                                new ObjectEvent.SharedSizeChanged(BUCKET, 1, -1, -5)))
+                .extracting(change -> change.values().get(Tables.SIZE_BYTES))
+                .containsExactlyInAnyOrder(20L, -5L);
     }
 
     private static ObjectEvent committed() {
