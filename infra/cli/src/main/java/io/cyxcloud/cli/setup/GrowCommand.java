@@ -43,6 +43,8 @@ final class GrowCommand implements Callable<Integer> {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+    private static final int POLLS_PER_FIGURE = 10;
+
     @Spec private CommandSpec spec;
 
     @Parameters(
@@ -62,7 +64,7 @@ final class GrowCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.awaitCluster("topics");
         try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
-            start(BrokerLink.access(config.kafka()), metadata.layout());
+            start(BrokerLink.access(config.kafka()), metadata);
             follow(metadata);
             return 0;
         } catch (LogUnavailableException | MetadataUnavailableException e) {
@@ -71,10 +73,30 @@ final class GrowCommand implements Callable<Integer> {
         }
     }
 
-    private void start(KafkaAccess kafka, LayoutRow layout) throws InterruptedException {
+    private void start(KafkaAccess kafka, StateCounts metadata) throws InterruptedException {
         if (!IntegrityView.read(kafka).isIntact()) {
             throw new OperatorException("the log has lost records; run 'cyxcloud recover' first");
         }
+        try (Admin admin = Admin.create(kafka.with(Map.of()))) {
+            // The metadata service may not respond until the counts are equal.
+            if (GrowingTopics.mismatch(admin)
+                    .filter(one -> count > 0 && one.targetCount() == count)
+                    .isPresent()) {
+                confirm("Grow to " + count + " partitions for good");
+            } else {
+                check(metadata.layout());
+            }
+            GrowingTopics.growTo(admin, count);
+        }
+    }
+
+    private void confirm(String question) {
+        if (!yes && !Terminal.confirm(question)) {
+            throw new OperatorException("nothing was changed");
+        }
+    }
+
+    private void check(LayoutRow layout) {
         if (count != layout.targetCount()) {
             if (layout.phase() != GrowthPhase.STABLE) {
                 throw new OperatorException(
@@ -91,20 +113,13 @@ final class GrowCommand implements Callable<Integer> {
                                                 ? "cannot grow further"
                                                 : "can grow only to one of " + targets));
             }
-            if (!yes
-                    && !Terminal.confirm(
-                            "Grow from %d to %d partitions for good"
-                                    .formatted(layout.count(), count))) {
-                throw new OperatorException("nothing was changed");
-            }
-        }
-        try (Admin admin = Admin.create(kafka.with(Map.of()))) {
-            GrowingTopics.growTo(admin, count);
+            confirm("Grow from %d to %d partitions for good".formatted(layout.count(), count));
         }
     }
 
     private void follow(StateCounts metadata) throws InterruptedException {
         String shown = "";
+        long pollCount = 0;
         LayoutRow layout = metadata.layout();
         while (layout.phase() != GrowthPhase.STABLE || layout.count() < count) {
             String progress =
@@ -112,6 +127,13 @@ final class GrowCommand implements Callable<Integer> {
             if (!progress.equals(shown)) {
                 Terminal.print(spec, progress);
                 shown = progress;
+                pollCount = 0;
+            } else if (++pollCount % POLLS_PER_FIGURE == 0
+                    && (layout.phase() == GrowthPhase.COPYING
+                            || layout.phase() == GrowthPhase.PRUNING)) {
+                Terminal.print(
+                        spec,
+                        progress + ", " + metadata.grownRows(layout.targetCount()) + " so far");
             }
             Thread.sleep(POLL_INTERVAL);
             layout = metadata.layout();

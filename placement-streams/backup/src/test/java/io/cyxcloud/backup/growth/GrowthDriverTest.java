@@ -30,8 +30,11 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +67,21 @@ class GrowthDriverTest {
         var cluster = new Cluster(400);
         cluster.finish();
         assertThat(cluster.appendCount.get()).isGreaterThan(appendCount() + 5 * TARGET);
+    }
+
+    @Test
+    void countsTheCopiedAndThePrunedRows() throws Exception {
+        var cluster = new Cluster(400);
+        var counts = new StateCounts(cluster.placement.route(), GrowthDriver.TIMEOUT);
+        Map<GrowthPhase, List<Long>> figures = new EnumMap<>(GrowthPhase.class);
+        GrowthDriver driver = cluster.driver(TARGET);
+        for (int step = 0; step < STEPS_MAX && driver.step(); step++) {
+            figures.computeIfAbsent(counts.layout().phase(), _ -> new ArrayList<>())
+                    .add(counts.grownRows(TARGET));
+        }
+        for (GrowthPhase phase : List.of(GrowthPhase.COPYING, GrowthPhase.PRUNING)) {
+            assertThat(figures.get(phase)).startsWith(0L).isSorted().anyMatch(rows -> rows > 100);
+        }
     }
 
     @Test

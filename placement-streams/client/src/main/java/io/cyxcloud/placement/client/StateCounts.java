@@ -134,6 +134,13 @@ public final class StateCounts implements AutoCloseable {
                 .layout();
     }
 
+    /** Returns the rows that a growth has copied or pruned in its current phase. */
+    public long grownRows(int targetCount) {
+        return queryAllPartitions(targetCount, FindLayout::new, LayoutResponse.class).stream()
+                .mapToLong(one -> one.layout().rowCount())
+                .sum();
+    }
+
     /**
      * Returns the number of buckets in the cluster.
      *

@@ -104,7 +104,7 @@ public final class GrowthTables {
                         Bytes.wrap(row.key().toArray()),
                         row.value() == null ? null : row.value().toArray());
             }
-            store(next);
+            store(next.withRowCount(layout.rowCount() + page.rows().size()));
         }
     }
 
@@ -140,9 +140,12 @@ public final class GrowthTables {
     private LayoutRow dropBatch(LayoutRow from, Predicate<Bytes> isDropped, Consumer<Bytes> drop) {
         List<Bytes> keys = new ArrayList<>();
         RowBatch batch = RowBatch.visit(rows, from.cursor(), (at, _) -> keys.add(at));
-        keys.stream().filter(isDropped).forEach(drop);
+        keys.removeIf(isDropped.negate());
+        keys.forEach(drop);
         return LayoutDecider.afterBatch(
-                from, batch.isLast() ? StoreKeys.cursor(null) : batch.upTo());
+                        from, batch.isLast() ? StoreKeys.cursor(null) : batch.upTo())
+                .withRowCount(
+                        from.phase() == GrowthPhase.PRUNING ? from.rowCount() + keys.size() : 0);
     }
 
     /** Writes or drops a row, and adjusts the total that counts it. */

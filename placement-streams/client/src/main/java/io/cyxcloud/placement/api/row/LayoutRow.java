@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.Bytes;
  * @param generation the generation of the log in which a child adopted its rows
  * @param cursor the last key of the parent's store that was adopted or pruned; empty for none
  * @param offsetBase added to command offsets wherever they must rise for a key across a growth
+ * @param rowCount the rows that a child has adopted, or a parent has pruned; only shows progress
  */
 public record LayoutRow(
         GrowthPhase phase,
@@ -17,7 +18,23 @@ public record LayoutRow(
         int targetCount,
         long generation,
         Bytes cursor,
-        long offsetBase) {
+        long offsetBase,
+        long rowCount) {
+    /** Creates the layout at the start of a phase. */
+    public LayoutRow(
+            GrowthPhase phase,
+            int count,
+            int targetCount,
+            long generation,
+            Bytes cursor,
+            long offsetBase) {
+        this(phase, count, targetCount, generation, cursor, offsetBase, 0);
+    }
+
+    public LayoutRow withRowCount(long rows) {
+        return new LayoutRow(phase, count, targetCount, generation, cursor, offsetBase, rows);
+    }
+
     /** Returns the layout of a partition that has stored none. */
     public static LayoutRow initial(int partition, int initialCount) {
         return partition < initialCount
