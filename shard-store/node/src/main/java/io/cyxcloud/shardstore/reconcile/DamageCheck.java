@@ -17,7 +17,6 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +187,7 @@ public final class DamageCheck {
         isRequested = false;
         for (Path marker : files(MARKER)) {
             try {
-                Files.move(marker, marker.resolveSibling(CURSOR), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.move(marker, marker.resolveSibling(CURSOR));
             } catch (IOException _) {
                 var _ = marker.toFile().delete(); // A full disk may refuse the new name.
             }
