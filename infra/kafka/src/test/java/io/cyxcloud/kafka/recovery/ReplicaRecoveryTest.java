@@ -376,6 +376,8 @@ class ReplicaRecoveryTest {
         int torn = batches(HEARTBEATS).size() - 2;
         List<TestReplica> survivors = replicas.subList(0, 2);
         for (TestReplica replica : survivors) {
+            // A roll syncs its segment, so a power cut can leave a hole only in the last one.
+            rewrite(replica, HEARTBEATS, batches(HEARTBEATS));
             corrupt(replica, HEARTBEATS, torn);
         }
         recover(survivors.getFirst(), survivors);
