@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,8 +80,12 @@ public final class BenchScaleCommand implements Callable<Integer> {
                     "Directory for the temporary data. Default: the system's temporary directory.")
     Path directory;
 
-    @Option(names = "--keep", description = "Keep the server's data, for example to profile it.")
-    boolean keepsData;
+    @Option(
+            names = "--keep",
+            paramLabel = "DIR",
+            description =
+                    "Keep the data in this directory. The same command then continues an interrupted run.")
+    @Nullable Path kept;
 
     private final long startNs = System.nanoTime();
 
@@ -102,7 +107,7 @@ public final class BenchScaleCommand implements Callable<Integer> {
         require(size.bytes() >= 1 && size.bytes() <= 1 << 20, "--size: expected 1 byte to 1MiB");
         require(Files.isDirectory(directory), "--directory: " + directory + " is not a directory");
         require(
-                minio == null || (plot == null && !keepsData),
+                minio == null || (plot == null && kept == null),
                 "--minio supports neither --plot nor --keep");
         require(
                 !isLarge
@@ -110,6 +115,10 @@ public final class BenchScaleCommand implements Callable<Integer> {
                                 .allMatch(one ->
                                         one.longestName().matches("--large|--directory|--verbose")),
                 "--large supports only --directory");
+        require(
+                kept == null
+                        || !spec.commandLine().getParseResult().hasMatchedOption("--directory"),
+                "use either --keep or --directory");
         Payload payload = new Payload((int) size.bytes(), 1);
         try (var _ = new StopSignal()) {
             progress(Checkout.OWN.name() + ": " + Checkout.OWN.description());
@@ -136,8 +145,13 @@ public final class BenchScaleCommand implements Callable<Integer> {
         Path svg =
                 Files.writeString(
                         Objects.requireNonNullElse(plot, Path.of("scale.svg")), report.svg());
-        Path data = Files.createTempDirectory(directory.toAbsolutePath(), "cyxcloud-scale");
-        try (ScaleRun run = new ScaleRun(data, payload, report, this::progress)) {
+        Path data =
+                kept == null
+                        ? Files.createTempDirectory(directory.toAbsolutePath(), "cyxcloud-scale")
+                        : Files.createDirectories(kept.toAbsolutePath());
+        String objects = counts.stream().map(String::valueOf).collect(Collectors.joining(","));
+        SavedSteps steps = new SavedSteps(data, "--objects " + objects + " --size " + size.bytes());
+        try (ScaleRun run = new ScaleRun(data, steps, payload, report, this::progress)) {
             for (long count : counts) {
                 run.measureAt(count, count == counts.getLast());
                 progress("the plots are in " + Files.writeString(svg, report.svg()));
@@ -145,7 +159,7 @@ public final class BenchScaleCommand implements Callable<Integer> {
             run.measureRecoveries();
         } finally {
             print(spec.commandLine().getOut(), report.table());
-            if (keepsData) {
+            if (kept != null) {
                 progress("the server's data is kept in " + data);
             } else {
                 DirectoryTree.delete(data);

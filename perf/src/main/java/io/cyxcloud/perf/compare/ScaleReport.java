@@ -39,7 +39,9 @@ final class ScaleReport {
         STATE("state bytes per object", false),
         LOG("log bytes per object", false),
         SHARDS("shard bytes per object", false),
-        PUT_RATE("PUTs per second", false);
+        PUT_RATE("PUTs per second", false),
+        LIST_RATE("listed keys per second", false),
+        DELETE_RATE("deleted keys per second", false);
 
         private final String label;
         private final boolean hasTarget;

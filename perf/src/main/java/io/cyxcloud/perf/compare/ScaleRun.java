@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /**
  * Fills a server with default settings through S3, and measures it at several sizes. A fifth of the
@@ -37,8 +38,24 @@ final class ScaleRun implements AutoCloseable {
     private static final int PAGE_ROUNDS = 101;
     private static final int TOOL_MEMORY_MIB = 512;
     private static final String KEPT = "kept/";
+    private static final String CHECKPOINT_BYTES = "log_checkpoint_written_bytes_total";
+    private static final double MIB = 1 << 20;
+
+    private interface Reading {
+        double take() throws IOException, InterruptedException;
+    }
+
+    private record Usage(double seconds, double cpuSeconds, double checkpointBytes) {
+        Usage plus(Usage other) {
+            return new Usage(
+                    seconds + other.seconds,
+                    cpuSeconds + other.cpuSeconds,
+                    checkpointBytes + other.checkpointBytes);
+        }
+    }
 
     private final Path directory;
+    private final SavedSteps steps;
     private final Payload payload;
     private final ScaleReport report;
     private final Consumer<String> progress;
@@ -47,11 +64,18 @@ final class ScaleRun implements AutoCloseable {
     private long size;
     private long keptCount;
     private long storedCount;
+    private double memoryPercent;
 
-    /** Starts the server in an empty directory. */
-    ScaleRun(Path directory, Payload payload, ScaleReport report, Consumer<String> progress)
+    /** Starts the server in the directory of a new or an interrupted run. */
+    ScaleRun(
+            Path directory,
+            SavedSteps steps,
+            Payload payload,
+            ScaleReport report,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
         this.directory = directory;
+        this.steps = steps;
         this.payload = payload;
         this.report = report;
         this.progress = progress;
@@ -71,44 +95,35 @@ final class ScaleRun implements AutoCloseable {
     /** Grows to a number of objects, and adds the costs at that size to the report. */
     void measureAt(long objectCount, boolean isLast) throws IOException, InterruptedException {
         size = objectCount;
-        String doomed = "deleted-" + size + "/";
+        memoryPercent = 0;
+        KeySpace doomed = keys("deleted-" + size + "/");
         long doomedCount = size / 5;
-        measureWrites(keys(doomed), doomedCount);
+        measureWrites(doomed, doomedCount);
         measureReads();
         if (isLast) {
             measureTool("verify", "--data=" + BenchServer.disk(directory, 1));
         }
-
-        List<String> listed = keys(doomed).list(doomedCount);
-        add(
-                Cost.PURGE,
-                seconds(() ->
-                        run(
-                                "object",
-                                "purge",
-                                S3Load.BUCKET,
-                                listed.getFirst(),
-                                "--yes",
-                                "--now",
-                                "--wait")));
-        List<String> deleted = listed.subList(0, listed.size() - KeySpace.DIRECTORIES);
-        keys(doomed).delete(deleted);
-        storedCount -= deleted.size();
-        add(Cost.FIRST_PAGE, keys(doomed).pageMs("", 1));
-        add(Cost.PAGE_AFTER_DELETES, keys(doomed).pageMs("", PAGE_ROUNDS));
-        add(
-                Cost.MEMORY,
-                100 * server.process().peakResidentBytes() / metric("memory_budget_bytes"));
-
-        server.process().close();
-        add(Cost.RESTART, seconds(this::startAndRead));
+        measureDeletes(doomed, doomedCount);
+        add(Cost.MEMORY, memoryPercent);
+        measure(
+                Cost.RESTART,
+                () -> {
+                    server.process().close();
+                    return seconds(this::startAndRead);
+                });
     }
 
     /** Measures the recoveries that read everything, and stops the server. */
     void measureRecoveries() throws IOException, InterruptedException {
-        server.process().close();
-        BenchServer.deleteState(directory, DISKS);
-        remark("A restart without the state stores took %.0f s.", seconds(this::startAndRead));
+        double seconds =
+                once(
+                        "restore",
+                        () -> {
+                            server.process().close();
+                            BenchServer.deleteState(directory, DISKS);
+                            return seconds(this::startAndRead);
+                        });
+        remark("A restart without the state stores took %.0f s.", seconds);
         var _ = keys(KEPT).pageMs("/", 1);
         server.process().stop();
 
@@ -126,63 +141,128 @@ final class ScaleRun implements AutoCloseable {
     /** The first PUTs only warm the JVM up. The others pay for their packs and checkpoints. */
     private void measureWrites(KeySpace doomed, long doomedCount)
             throws IOException, InterruptedException {
-        long putCount = size - storedCount;
-        double bytesBefore = metric("log_checkpoint_written_bytes_total");
-        put(doomed, 0, doomedCount);
-        CYXCLOUD.awaitBackgroundWork(directory);
+        Stopwatch.Work pack = () -> CYXCLOUD.awaitBackgroundWork(directory);
+        Usage warmUp = put(doomed, 0, doomedCount).plus(use("pack-first", pack));
 
         long count = size - storedCount;
-        double cpuBefore = server.process().cpuSecondsWithoutJit();
-        add(Cost.PUT_RATE, count / seconds(() -> put(keys(KEPT), keptCount, keptCount + count)));
+        Usage puts = put(keys(KEPT), keptCount, keptCount + count);
         keptCount += count;
-        CYXCLOUD.awaitBackgroundWork(directory);
-        run("log", "checkpoint");
-        add(Cost.PUT_CPU, (server.process().cpuSecondsWithoutJit() - cpuBefore) * 1e6 / count);
-        add(
-                Cost.CHECKPOINT,
-                (metric("log_checkpoint_written_bytes_total") - bytesBefore) / putCount);
-        DiskUse use = DiskUse.measure(directory);
-        add(Cost.STATE, (double) use.stateBytes() / size);
-        add(Cost.LOG, (double) use.brokerBytes() / size);
-        add(Cost.SHARDS, (double) use.diskBytes() / size);
+        add(Cost.PUT_RATE, count / puts.seconds());
+        Usage all =
+                puts.plus(use("pack", pack))
+                        .plus(use("checkpoint", () -> run("log", "checkpoint")));
+        add(Cost.PUT_CPU, all.cpuSeconds() * 1e6 / count);
+        add(Cost.CHECKPOINT, all.plus(warmUp).checkpointBytes() / (doomedCount + count));
+        measure(Cost.STATE, () -> (double) DiskUse.measure(directory).stateBytes() / size);
+        measure(Cost.LOG, () -> (double) DiskUse.measure(directory).brokerBytes() / size);
+        measure(Cost.SHARDS, () -> (double) DiskUse.measure(directory).diskBytes() / size);
     }
 
     private void measureReads() throws IOException, InterruptedException {
         KeySpace kept = keys(KEPT);
-        kept.get(GET_COUNT, keptCount, 0);
-        double cpuBefore = server.process().cpuSecondsWithoutJit();
-        kept.get(GET_COUNT, keptCount, 1);
-        add(Cost.GET_CPU, (server.process().cpuSecondsWithoutJit() - cpuBefore) * 1e6 / GET_COUNT);
-        var _ = kept.pageMs("", PAGE_ROUNDS);
-        add(Cost.DELIMITED_PAGE, kept.pageMs("/", PAGE_ROUNDS));
+        measure(
+                Cost.GET_CPU,
+                () -> {
+                    kept.get(GET_COUNT, keptCount, 0);
+                    return use("get", () -> kept.get(GET_COUNT, keptCount, 1)).cpuSeconds()
+                            * 1e6
+                            / GET_COUNT;
+                });
+        measure(
+                Cost.DELIMITED_PAGE,
+                () -> {
+                    var _ = kept.pageMs("", PAGE_ROUNDS);
+                    return kept.pageMs("/", PAGE_ROUNDS);
+                });
         Stopwatch.Work status = () -> run("status");
-        add(Cost.STATUS, Median.of(seconds(status), seconds(status), seconds(status)));
-        add(Cost.OPEN_FILES, server.process().openFileCount());
+        measure(Cost.STATUS, () -> Median.of(seconds(status), seconds(status), seconds(status)));
+        measure(Cost.OPEN_FILES, () -> server.process().openFileCount());
+    }
+
+    /** Purges the first key, and deletes all but the last page. */
+    private void measureDeletes(KeySpace doomed, long count)
+            throws IOException, InterruptedException {
+        add(Cost.LIST_RATE, count / use("list", () -> doomed.list(count)).seconds());
+        List<String> keys =
+                LongStream.range(0, count)
+                        .mapToObj(doomed::key)
+                        .sorted()
+                        .limit(count - KeySpace.DIRECTORIES)
+                        .toList();
+        String[] purge = {
+            "object", "purge", S3Load.BUCKET, keys.getFirst(), "--yes", "--now", "--wait"
+        };
+        add(Cost.PURGE, use("purge", () -> run(purge)).seconds());
+        add(Cost.DELETE_RATE, keys.size() / use("delete", () -> doomed.delete(keys)).seconds());
+        storedCount -= keys.size();
+        measure(Cost.FIRST_PAGE, () -> doomed.pageMs("", 1));
+        measure(Cost.PAGE_AFTER_DELETES, () -> doomed.pageMs("", PAGE_ROUNDS));
     }
 
     private void measureTool(String... arguments) throws IOException, InterruptedException {
+        String name = arguments[0];
         ProcessBuilder command = CYXCLOUD.launcher(directory, arguments);
         command.environment().put("TMPDIR", directory.toString());
-        try (var tool = new ServerProcess(arguments[0], command, directory.resolve("command"))) {
-            double seconds = seconds(tool::awaitSuccess);
-            long peakMib = tool.peakResidentBytes() >> 20;
-            remark(
-                    "`%s` took %.0f s and %d MiB (target: %d MiB, %s).",
-                    arguments[0],
-                    seconds,
-                    peakMib,
-                    TOOL_MEMORY_MIB,
-                    peakMib <= TOOL_MEMORY_MIB ? "met" : "missed");
-        }
+        double[] result =
+                steps.once(
+                        name,
+                        () -> {
+                            try (var tool =
+                                    new ServerProcess(
+                                            name, command, directory.resolve("command"))) {
+                                return new double[] {
+                                    seconds(tool::awaitSuccess), tool.peakResidentBytes() / MIB
+                                };
+                            }
+                        });
+        remark(
+                "`%s` took %.0f s and %.0f MiB (target: %d MiB, %s).",
+                name,
+                result[0],
+                result[1],
+                TOOL_MEMORY_MIB,
+                result[1] <= TOOL_MEMORY_MIB ? "met" : "missed");
     }
 
-    private void put(KeySpace keys, long from, long end) throws IOException, InterruptedException {
+    private Usage put(KeySpace keys, long from, long end) throws IOException, InterruptedException {
+        Usage total = new Usage(0, 0, 0);
         for (long at = from; at < end; at += BATCH_COUNT) {
+            long first = at;
             long count = Math.min(BATCH_COUNT, end - at);
-            keys.put(at, at + count);
+            total = total.plus(use(keys.prefix() + at, () -> keys.put(first, first + count)));
             storedCount += count;
             progress.accept(String.format(Locale.ROOT, "%,d of %,d objects", storedCount, size));
         }
+        return total;
+    }
+
+    /** Runs a step once at this size, and returns what the server used for it. */
+    private Usage use(String name, Stopwatch.Work work) throws IOException, InterruptedException {
+        double[] used =
+                steps.once(
+                        size + "." + name,
+                        () -> {
+                            double cpuBefore = server.process().cpuSecondsWithoutJit();
+                            double bytesBefore = metric(CHECKPOINT_BYTES);
+                            return new double[] {
+                                seconds(work),
+                                server.process().cpuSecondsWithoutJit() - cpuBefore,
+                                metric(CHECKPOINT_BYTES) - bytesBefore,
+                                100
+                                        * server.process().peakResidentBytes()
+                                        / metric("memory_budget_bytes")
+                            };
+                        });
+        memoryPercent = Math.max(memoryPercent, used[3]);
+        return new Usage(used[0], used[1], used[2]);
+    }
+
+    private void measure(Cost cost, Reading reading) throws IOException, InterruptedException {
+        add(cost, once(cost.name(), reading));
+    }
+
+    private double once(String name, Reading reading) throws IOException, InterruptedException {
+        return steps.once(size + "." + name, () -> new double[] {reading.take()})[0];
     }
 
     private void start() throws IOException, InterruptedException {
