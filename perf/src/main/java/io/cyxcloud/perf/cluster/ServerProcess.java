@@ -87,15 +87,15 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Waits for a command that ends by itself, and returns its exit code. */
     public int awaitExit() throws InterruptedException {
-        return process.waitFor();
+        while (!process.waitFor(POLL_INTERVAL)) {
+            var _ = peakResidentBytes();
+        }
+        return process.exitValue();
     }
 
     /** Waits for a command that ends by itself, and throws unless its exit code is 0. */
     public void awaitSuccess() throws IOException, InterruptedException {
-        while (!process.waitFor(POLL_INTERVAL)) {
-            var _ = peakResidentBytes();
-        }
-        if (process.exitValue() != 0) {
+        if (awaitExit() != 0) {
             throw failure("failed");
         }
     }

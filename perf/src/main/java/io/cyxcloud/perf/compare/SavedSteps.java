@@ -45,6 +45,10 @@ final class SavedSteps {
         save(SETTINGS, settings);
     }
 
+    boolean has(String name) {
+        return results.containsKey(name);
+    }
+
     /** Returns the saved result of a step, or runs it. */
     double[] once(String name, Step step) throws IOException, InterruptedException {
         String saved = results.getProperty(name);

@@ -12,6 +12,7 @@ import io.cyxcloud.perf.retention.DiskUse;
 import io.cyxcloud.perf.s3.KeySpace;
 import io.cyxcloud.perf.s3.Payload;
 import io.cyxcloud.perf.s3.S3Load;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +42,9 @@ final class ScaleRun implements AutoCloseable {
     private static final String KEPT = "kept/";
     private static final String CHECKPOINT_BYTES = "log_checkpoint_written_bytes_total";
     private static final double MIB = 1 << 20;
+
+    /** A kill may leave fragments of a write, which salvage reports as unidentified. */
+    private static final Set<Integer> SALVAGE_EXIT_CODES = Set.of(0, 3);
 
     private interface Reading {
         double take() throws IOException, InterruptedException;
@@ -101,7 +106,7 @@ final class ScaleRun implements AutoCloseable {
         measureWrites(doomed, doomedCount);
         measureReads();
         if (isLast) {
-            measureTool("verify", "--data=" + BenchServer.disk(directory, 1));
+            measureTool(Set.of(0), "verify", "--data=" + BenchServer.disk(directory, 1));
         }
         measureDeletes(doomed, doomedCount);
         add(Cost.MEMORY, memoryPercent);
@@ -128,7 +133,10 @@ final class ScaleRun implements AutoCloseable {
         server.process().stop();
 
         Path target = directory.resolve("salvaged");
-        measureTool("salvage", "--to=" + target, directory.toString());
+        if (!steps.has("salvage")) {
+            DirectoryTree.delete(target);
+        }
+        measureTool(SALVAGE_EXIT_CODES, "salvage", "--to=" + target, directory.toString());
         KeySpace kept = keys(KEPT);
         for (long number = 0; number < keptCount; number++) {
             Path file = target.resolve(S3Load.BUCKET).resolve(kept.key(number));
@@ -199,7 +207,8 @@ final class ScaleRun implements AutoCloseable {
         measure(Cost.PAGE_AFTER_DELETES, () -> doomed.pageMs("", PAGE_ROUNDS));
     }
 
-    private void measureTool(String... arguments) throws IOException, InterruptedException {
+    private void measureTool(Set<Integer> exitCodes, String... arguments)
+            throws IOException, InterruptedException {
         String name = arguments[0];
         ProcessBuilder command = CYXCLOUD.launcher(directory, arguments);
         command.environment().put("TMPDIR", directory.toString());
@@ -210,9 +219,11 @@ final class ScaleRun implements AutoCloseable {
                             try (var tool =
                                     new ServerProcess(
                                             name, command, directory.resolve("command"))) {
-                                return new double[] {
-                                    seconds(tool::awaitSuccess), tool.peakResidentBytes() / MIB
-                                };
+                                double seconds = seconds(tool::awaitExit);
+                                if (!exitCodes.contains(tool.awaitExit())) {
+                                    throw tool.failure("failed");
+                                }
+                                return new double[] {seconds, tool.peakResidentBytes() / MIB};
                             }
                         });
         remark(

@@ -2,22 +2,29 @@ package io.cyxcloud.runtime.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 
 /** Deletes directory trees. */
 public final class DirectoryTree {
     private DirectoryTree() {}
 
-    /** Deletes a directory recursively, if it exists. */
+    /** Deletes a directory recursively, if it exists. Lists one directory at a time. */
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;
         }
-        try (var tree = Files.walk(root)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
+        deleteExisting(root);
+    }
+
+    private static void deleteExisting(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (var entries = Files.list(path)) {
+                for (Path entry : entries.toList()) {
+                    deleteExisting(entry);
+                }
             }
         }
+        Files.delete(path);
     }
 }
