@@ -48,6 +48,8 @@ public sealed interface CheckpointEvent {
      * @param failingSinceMs the first of the consecutive failures; 0 if there is none
      * @param scrubbedMs the shared files that were due before this time have been read; 0 if
      *     unknown
+     * @param uncoveredBytes the growth of the log that this leader has seen since the newest
+     *     checkpoint began
      */
     record CheckpointStatus(
             long atMs,
@@ -63,17 +65,21 @@ public sealed interface CheckpointEvent {
             long purgedBeforeMs,
             String failure,
             long failingSinceMs,
-            long scrubbedMs)
+            long scrubbedMs,
+            long uncoveredBytes)
             implements CheckpointEvent {
         /** The status of a log that never had a leader. */
         public static final CheckpointStatus NONE =
-                new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0, 0);
+                new CheckpointStatus(0, "", 0, 0, 0, 0, 0, 0, 0, 0, 0, "", 0, 0, 0);
 
         /** Outlasts the restart of a disk or a broker. */
         private static final long FAILING_MS_MAX = 5 * 60_000;
 
         /** A leader reports at least every five minutes, except during a long operation. */
         private static final long SILENCE_MS_MAX = 60 * 60_000;
+
+        /** A busy log grows this much during the shortest of checkpoints. */
+        private static final long ALLOWANCE_BYTES_MIN = 1L << 30;
 
         /**
          * Returns whether only the times and the position in this topic differ from an earlier
@@ -96,7 +102,23 @@ public sealed interface CheckpointEvent {
                                     purgedBeforeMs,
                                     failure,
                                     failingSinceMs,
-                                    earlier.scrubbedMs));
+                                    earlier.scrubbedMs,
+                                    uncoveredBytes));
+        }
+
+        /** Returns the growth that is normal. A checkpoint is due after a quarter of it. */
+        public long uncoveredBytesMax() {
+            return Math.max(logBytesMax, ALLOWANCE_BYTES_MIN);
+        }
+
+        /** Returns how far checkpoints are behind; 0 while they keep up. */
+        public long overdueBytes() {
+            return Math.max(0, uncoveredBytes - uncoveredBytesMax());
+        }
+
+        /** Returns whether a leader reports, and its last attempts succeeded. */
+        public boolean isWorking(long nowMs) {
+            return failure.isEmpty() && Math.abs(nowMs - atMs) < SILENCE_MS_MAX;
         }
 
         /** Returns the conditions that need an operator. */

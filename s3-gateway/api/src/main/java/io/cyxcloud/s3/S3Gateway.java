@@ -10,6 +10,7 @@ import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.iam.IamApi;
@@ -50,6 +51,7 @@ public final class S3Gateway implements AutoCloseable {
             RequestListener listener,
             @Nullable IamDirectory directory,
             Probes probes,
+            WriteLimiter writes,
             ReadThrough readThrough) {
         Backend backend =
                 new Backend(
@@ -84,6 +86,7 @@ public final class S3Gateway implements AutoCloseable {
                                         backend.nowMs()),
                         new AccessKeyLimiter(
                                 config.requestsPerSecondMax(), config.requestsPerKeyMax()),
+                        writes,
                         config.signatureV2());
         return new S3Gateway(S3Server.start(config, dispatcher, probes, listener), backend);
     }

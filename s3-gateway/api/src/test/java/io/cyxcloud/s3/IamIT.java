@@ -16,6 +16,7 @@ import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
@@ -133,6 +134,7 @@ class IamIT {
                                                         audited.add(event)),
                                         System::currentTimeMillis)),
                         Probes.NONE,
+                        WriteLimiter.NONE,
                         ReadThrough.NONE);
         root = iam(ROOT.accessKey(), ROOT.secretKey());
     }

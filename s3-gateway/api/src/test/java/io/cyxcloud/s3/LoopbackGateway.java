@@ -7,6 +7,7 @@ import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.request.ReadThrough;
@@ -79,6 +80,7 @@ final class LoopbackGateway implements AutoCloseable {
                         listener,
                         null,
                         probes,
+                        WriteLimiter.NONE,
                         ReadThrough.NONE);
         endpoint = URI.create("http://127.0.0.1:" + gateway.port());
         s3 = client(ROOT);

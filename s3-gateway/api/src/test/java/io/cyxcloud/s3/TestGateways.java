@@ -9,6 +9,7 @@ import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.auth.core.RootOnly;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.request.Backend;
@@ -49,11 +50,13 @@ public final class TestGateways {
                 listener,
                 null,
                 Probes.NONE,
+                WriteLimiter.NONE,
                 ReadThrough.NONE);
     }
 
     /** Creates a dispatcher without rate limits that accepts both signature versions. */
     public static S3Dispatcher dispatcher(Addressing addressing, Backend backend) {
-        return new S3Dispatcher(addressing, backend, null, new AccessKeyLimiter(0, 0), true);
+        return new S3Dispatcher(
+                addressing, backend, null, new AccessKeyLimiter(0, 0), WriteLimiter.NONE, true);
     }
 }

@@ -12,6 +12,7 @@ import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.auth.core.Credentials;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.protocol.core.Owner;
@@ -71,6 +72,7 @@ public final class MemoryGateway {
                 _ -> {},
                 null,
                 Probes.NONE,
+                WriteLimiter.NONE,
                 readThrough);
     }
 

@@ -361,6 +361,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 BacklogsFold.draining(nodes.map()).isEmpty()
                                         ? map.last().map(_ -> 0L)
                                         : await(drains.start(), endNs).flatMap(bytes -> bytes);
+                        case CHECKPOINT -> checkpoints.last().map(CheckpointStatus::overdueBytes);
                         case PACKING, GARBAGE, REPLICATION ->
                                 await(Objects.requireNonNull(reads.get(kind)), endNs);
                     };

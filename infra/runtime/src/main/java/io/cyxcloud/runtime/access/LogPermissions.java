@@ -76,7 +76,7 @@ public final class LogPermissions {
                             .any(CLUSTER, IDEMPOTENT_WRITE);
             case GATEWAY ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.ACCESS_LOG)
-                            .read(Topics.IDENTITY_EVENTS)
+                            .read(Topics.IDENTITY_EVENTS, Topics.CHECKPOINTS)
                             // After a recovery, it waits for the identity fold.
                             .add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
                             // A read as of a log position looks up that command's timestamp.

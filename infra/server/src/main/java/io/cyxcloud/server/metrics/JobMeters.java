@@ -86,11 +86,7 @@ public final class JobMeters {
                 store.list(JobKind.SCHEDULE.id(""), "", true)
                         .filter(job -> !job.progress().problem().isEmpty())
                         .count();
-        List<ReplicationProgress> buckets =
-                store.list(JobKind.REPLICATION.id(""))
-                        .filter(job -> !job.spec().isShare())
-                        .map(job -> ReplicationProgress.read(store.metadata(), job))
-                        .toList();
+        List<ReplicationProgress> buckets = ReplicationProgress.readAll(store.metadata());
         VALUES.forEach((metric, value) ->
                 Objects.requireNonNull(gauges.get(metric))
                         .register(

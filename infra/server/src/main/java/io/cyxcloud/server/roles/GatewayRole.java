@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
@@ -200,7 +201,9 @@ final class GatewayRole {
                 context.traces()
                         .ofGateway(
                                 withRequestIdMdc(listener(config, context, meters, gate, parts)));
-        AtomicInteger port = new AtomicInteger(gateway.port());
+        Backpressure backpressure = new Backpressure();
+ parts.add(backpressure.follow(context.kafka(), metadata));
+ AtomicInteger port = new AtomicInteger(gateway.port());
         S3Gateway listening =
                 parts.add(
                         S3Gateway.start(
@@ -217,7 +220,7 @@ final class GatewayRole {
                                         secrets,
                                         webIdentities(config.gateway()),
                                         AuditLog.of(context.foregroundLog())),
-                                probes(config, context.healthChecks(), metadata),
+                                probes(config, context.healthChecks(), metadata), new WriteLimiter(backpressure::onWrite, gateway.requestsInFlightMax() / 2),
                                 parts.add(
                                         new ReadThroughSources(
                                                 metadata,

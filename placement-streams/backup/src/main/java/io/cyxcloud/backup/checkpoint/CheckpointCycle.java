@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveWriter;
 import io.cyxcloud.backup.format.LogBackup;
@@ -39,6 +40,7 @@ final class CheckpointCycle {
 
     private static final Duration PURGE_FOLD_WAIT = Duration.ofMinutes(2);
     private static final Duration EXPIRE_INTERVAL_MAX = Duration.ofHours(1);
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(20);
 
     /** Fewer records are not worth another archive file for each partition. */
     private static final long UNARCHIVED_COMMANDS_MAX = 4_000;
@@ -55,10 +57,10 @@ final class CheckpointCycle {
     private final ArchiveWriter archive;
     private final ArchiveExpiry expiry;
     private final BaseImages bases;
+    private final LogGrowth growth;
 
     private Map<TopicPartition, Long> archived = Map.of();
-    private Map<TopicPartition, Long> sizes = Map.of();
-    private long grownBytes;
+    private long measuredNs = System.nanoTime();
     private long nextArchiveNs = System.nanoTime();
     private long nextExpireNs = System.nanoTime();
 
@@ -75,6 +77,7 @@ final class CheckpointCycle {
             Progress progress) {
         this.context = context;
         this.schedule = context.schedule();
+        this.growth = new LogGrowth(schedule.logBytesMax());
         this.admin = admin;
         this.topics = topics;
         this.backup = backup;
@@ -100,11 +103,22 @@ final class CheckpointCycle {
 
     /** Measures the log. */
     void measure() throws InterruptedException {
-        Map<TopicPartition, Long> before = sizes;
-        sizes = topics.sizes();
-        if (!before.isEmpty() || logBytes() > schedule.logBytesMax()) {
-            sizes.forEach(
-                    (p, size) -> grownBytes += Math.max(0, size - before.getOrDefault(p, 0L)));
+        growth.onSizes(topics.sizes());
+        measuredNs = System.nanoTime();
+    }
+
+    /** Measures the log during long work, and returns whether it did. A failure ends no work. */
+    boolean measureIfDue() throws InterruptedException {
+        if (System.nanoTime() - measuredNs < MEASURE_INTERVAL.toNanos()) {
+            return false;
+        }
+        try {
+            measure();
+            return true;
+        } catch (LogUnavailableException e) {
+            LOG.debug("Cannot measure the log", e);
+            measuredNs = System.nanoTime();
+            return false;
         }
     }
 
@@ -162,8 +176,8 @@ final class CheckpointCycle {
         return verified;
     }
 
-    long logBytes() {
-        return sizes.values().stream().mapToLong(Long::longValue).sum();
+    LogGrowth growth() {
+        return growth;
     }
 
     /** Returns the newest verified checkpoint; empty if none is known yet. */
@@ -202,7 +216,7 @@ final class CheckpointCycle {
                         steps.changedMs(),
                         kept.isEmpty() ? steps.firstStepMs() : kept.getFirst().createdMs(),
                         kept.size() < 2 ? 0 : kept.getLast().erasedMs()),
-                new CheckpointSchedule.Growth(grownBytes, changelogRecords, rowCount));
+                new CheckpointSchedule.Growth(growth.presumedBytes(), changelogRecords, rowCount));
     }
 
     /**
@@ -216,7 +230,7 @@ final class CheckpointCycle {
             throws IOException, InterruptedException {
         deleteAbandoned();
         verified.refresh(progress);
-        long grownBefore = grownBytes;
+        long grownBefore = growth.seenBytes();
 
         progress.enter(CheckpointStage.ROLL);
         Map<TopicPartition, Long> rolled = SegmentRoll.append(context.log(), topics);
@@ -261,7 +275,7 @@ final class CheckpointCycle {
         progress.enter(CheckpointStage.MANIFEST);
         abandoned = 0;
         verified.add(backup.add(manifest));
-        grownBytes -= grownBefore;
+        growth.onCheckpoint(grownBefore);
         logSizes(manifest);
 
         progress.enter(CheckpointStage.COVER);
@@ -365,7 +379,7 @@ final class CheckpointCycle {
         KeptCheckpoints<TopicPartition> kept = verified.kept().orElse(null);
         Map<TopicPartition, Long> limits = new HashMap<>();
         topics.of(Topics.ACCESS_LOG).forEach(p -> limits.put(p, archived.getOrDefault(p, 0L)));
-        boolean keepWindow = !purge && logBytes() <= schedule.logBytesMax();
+        boolean keepWindow = !purge && growth.logBytes() <= schedule.logBytesMax();
         if (kept == null) {
             truncation.truncate(limits, keepWindow);
             if (newest().isPresent() && truncation.deleteUnreadable()) {

@@ -230,6 +230,7 @@ public final class CheckpointLeader implements AutoCloseable {
     private void publish(String newActivity) throws InterruptedException {
         activity = newActivity;
         CheckpointStatus before = status;
+        LogGrowth growth = cycle.growth();
         Optional<CheckpointManifest> newest = cycle.newest();
         Optional<Activity> failing =
                 Stream.of(stepping, checkpointing, configuring)
@@ -245,12 +246,13 @@ public final class CheckpointLeader implements AutoCloseable {
                         newest.map(CheckpointManifest::number).orElse(before.checkpointNumber()),
                         newest.map(CheckpointManifest::createdMs).orElse(before.checkpointMs()),
                         newest.map(CheckpointManifest::sizeBytes).orElse(before.checkpointBytes()),
-                        cycle.logBytes() > 0 ? cycle.logBytes() : before.logBytes(),
+                        growth.logBytes() > 0 ? growth.logBytes() : before.logBytes(),
                         context.config().retentionSize().bytes(),
                         truncation.purgedBeforeMs(),
                         failing.map(Activity::failure).orElse(""),
                         failing.map(Activity::failingSinceMs).orElse(0L),
-                        cycle.verified().scrubbedMs());
+                        cycle.verified().scrubbedMs(),
+                        growth.seenBytes());
         if (isLeader.getAsBoolean() && (isStatusDue() || !status.repeats(published))) {
             var _ = CheckpointClient.append(context.log(), status);
             published = status;
@@ -274,6 +276,9 @@ public final class CheckpointLeader implements AutoCloseable {
         @Override
         public void proceed() throws InterruptedException {
             requireLeader();
+            if (cycle.measureIfDue()) {
+                publish(activity); // Gateways slow writes if this work falls behind.
+            }
             if (stepping.isDue()) {
                 var _ = stepping.run(steps::saveChanges);
                 publish(activity);

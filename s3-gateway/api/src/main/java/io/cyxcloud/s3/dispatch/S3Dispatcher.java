@@ -146,6 +146,7 @@ public final class S3Dispatcher {
     private final QuotaEnforcer quotas;
     private final WebsiteHandler websites;
     private final AccessKeyLimiter limits;
+    private final WriteLimiter writes;
     private final Map<Operation, OperationHandler> handlers = new EnumMap<>(Operation.class);
 
     /**
@@ -159,9 +160,11 @@ public final class S3Dispatcher {
             Backend backend,
             @Nullable AccountService accounts,
             AccessKeyLimiter limits,
+            WriteLimiter writes,
             boolean signatureV2) {
         this.accounts = accounts;
         this.limits = limits;
+        this.writes = writes;
         this.signatures = new Authenticator(backend.regions(), signatureV2);
         this.addressing = addressing;
         this.backend = backend;
@@ -332,6 +335,7 @@ public final class S3Dispatcher {
         request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
         var _ = ReadThrough.isMigration(call);
         if (!WITHOUT_BUCKET_CHECK.contains(operation)) {
+            writes.admit(call, operation);
             BucketModes.admit(call, operation);
         }
         Reply reply = invoke(call, operation, handler);

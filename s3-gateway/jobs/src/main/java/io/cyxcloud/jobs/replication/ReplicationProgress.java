@@ -1,10 +1,12 @@
 package io.cyxcloud.jobs.replication;
 
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ExceptedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindUnreplicated;
@@ -51,6 +53,15 @@ public record ReplicationProgress(
         COMPARING,
         COMPARED,
         PAUSED
+    }
+
+    /** Reads the progress of every bucket that has a target. */
+    public static List<ReplicationProgress> readAll(Metadata metadata) {
+        return new JobStore(metadata)
+                .list(JobKind.REPLICATION.id(""))
+                .filter(job -> !job.spec().isShare())
+                .map(job -> read(metadata, job))
+                .toList();
     }
 
     /** Reads the state from the partitions, so it is exact even if no worker runs. */
@@ -114,6 +125,11 @@ public record ReplicationProgress(
     /** Returns whether a worker has something to compare or to send. */
     public boolean hasWork() {
         return state == State.COMPARING || (state == State.COMPARED && pendingVersions > 0);
+    }
+
+    /** Returns whether no failure, comparison or operator holds the queue back. */
+    public boolean runsAtFullSpeed() {
+        return state == State.COMPARED && rate == 0 && problem.isEmpty();
     }
 
     /** Returns whether a job has work, or a saved failure or count that may be out of date. */

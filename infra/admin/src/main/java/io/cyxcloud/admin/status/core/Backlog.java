@@ -18,7 +18,8 @@ public record Backlog(Kind kind, OptionalLong amount, OptionalDouble perSecond) 
         DRAIN("bytes"),
         PACKING("objects"),
         GARBAGE("streams"),
-        REPLICATION("versions");
+        REPLICATION("versions"),
+        CHECKPOINT("bytes");
 
         private final String unit;
 
