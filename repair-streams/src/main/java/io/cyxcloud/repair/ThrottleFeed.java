@@ -2,6 +2,7 @@ package io.cyxcloud.repair;
 
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.thread.BackgroundThread;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes heartbeats on its own thread and publishes the resulting background throttle.
- * Thread-safe.
+ * Consumes heartbeats and role reports on its own thread and publishes the resulting background
+ * throttle. Thread-safe.
  *
  * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows
  * the earlier latency. If the log is unreachable, the last throttle stays in effect; no repairs can
@@ -57,7 +58,10 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
         long sinceMs = System.currentTimeMillis() - WARM_UP.toMillis();
         do {
             try {
-                EventFeed feed = new EventFeed(kafka, Map.of(Topics.HEARTBEATS, sinceMs));
+                EventFeed feed =
+                        new EventFeed(
+                                kafka,
+                                Map.of(Topics.HEARTBEATS, sinceMs, Topics.ROLE_REPORTS, sinceMs));
                 thread.wakeWith(feed::close);
                 feed.run(this::onEntry);
             } catch (RuntimeException e) {
@@ -73,6 +77,8 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
         try {
             if (entry.value() instanceof Heartbeat heartbeat) {
                 foreground.onHeartbeat(heartbeat, entry.timestampMs());
+            } else if (entry.value() instanceof RoleReport report) {
+                foreground.onReport(report, entry.timestampMs());
             }
         } catch (UnreadableRecordException e) {
             LOG.debug("skipping unreadable heartbeat", e);

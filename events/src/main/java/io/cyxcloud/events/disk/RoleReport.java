@@ -5,12 +5,15 @@ import java.util.List;
 
 /**
  * A record of {@code cyx.role-reports}: the readiness of the gateway, worker and repair roles of
- * one process. It decides nothing; {@code status} reads it.
+ * one process. No fold reads it; {@code status} and the throttle of repair do.
  *
  * @param process unique name of the process
  * @param roles empty when the process stops
+ * @param logWriteCount inline uploads and deletes that its gateway served since the last report
+ * @param logWriteP99Us their 99th percentile latency, in microseconds; 0 without any
  */
-public record RoleReport(String process, List<RoleReadiness> roles) {
+public record RoleReport(
+        String process, List<RoleReadiness> roles, long logWriteCount, long logWriteP99Us) {
     /** The time between two reports, unless one differs. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 

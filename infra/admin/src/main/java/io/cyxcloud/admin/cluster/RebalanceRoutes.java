@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.disk.MembershipCommand.PauseRebalance;
 import io.cyxcloud.events.disk.MembershipCommand.ResumeRebalance;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
@@ -55,17 +56,17 @@ final class RebalanceRoutes {
                 new LatencyThrottler(
                         ThrottleLimits.of(config.repair().throttleFloorPercent() / 100.0));
         Map<DiskId, Long> usedBytes = new HashMap<>();
+        long sinceMs = System.currentTimeMillis() - HEARTBEAT_WINDOW.toMillis();
         EventFeed heartbeats =
                 new EventFeed(
-                        kafka,
-                        Map.of(
-                                Topics.HEARTBEATS,
-                                System.currentTimeMillis() - HEARTBEAT_WINDOW.toMillis()));
+                        kafka, Map.of(Topics.HEARTBEATS, sinceMs, Topics.ROLE_REPORTS, sinceMs));
         try {
             heartbeats.drain(entry -> {
                 if (entry.value() instanceof Heartbeat heartbeat) {
                     usedBytes.put(heartbeat.disk(), heartbeat.liveBytes());
                     throttle.onHeartbeat(heartbeat, entry.timestampMs());
+                } else if (entry.value() instanceof RoleReport report) {
+                    throttle.onReport(report, entry.timestampMs());
                 }
             });
         } finally {

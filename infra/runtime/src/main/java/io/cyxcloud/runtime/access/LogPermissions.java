@@ -97,7 +97,7 @@ public final class LogPermissions {
                             .add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
-                    client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS)
+                    client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS, Topics.ROLE_REPORTS)
                             .read(Topics.PLACEMENTS, Topics.CHUNK_EVENTS)
                             .read(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .write(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)

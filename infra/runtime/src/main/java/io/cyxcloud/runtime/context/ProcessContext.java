@@ -30,6 +30,7 @@ import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.runtime.trace.Traces;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
 import io.cyxcloud.shardstore.protocol.LocalDisks;
 import io.cyxcloud.shardstore.protocol.NetThreads;
@@ -63,6 +64,7 @@ public final class ProcessContext implements AutoCloseable {
     private final StartupWatch startup;
     private final CloseableStack opened = new CloseableStack();
     private final LocalDisks localDisks = new LocalDisks();
+    private final LatencyWindow logWrites = new LatencyWindow();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private @Nullable EventLog foregroundLog;
     private volatile @Nullable EventLog backgroundLog;
@@ -230,6 +232,11 @@ public final class ProcessContext implements AutoCloseable {
 
     public LocalBrokers localBrokers() {
         return localBrokers;
+    }
+
+    /** Returns the latencies of the S3 writes that go only to the log, which no disk can report. */
+    public LatencyWindow logWrites() {
+        return logWrites;
     }
 
     /** Returns the disks that run in this process. */

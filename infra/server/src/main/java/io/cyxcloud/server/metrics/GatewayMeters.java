@@ -7,10 +7,13 @@ import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.Metric;
 import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.logging.AccessLog;
+import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.RequestListener;
+import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Records a gateway's request metrics by operation, outcome and error code. */
@@ -18,14 +21,22 @@ public final class GatewayMeters implements RequestListener {
     /** The label for requests that were rejected before their operation was identified. */
     private static final String NO_OPERATION = "none";
 
+    private static final Set<String> WRITES =
+            Set.of(Operation.PUT_OBJECT.text(), Operation.DELETE_OBJECT.text());
+
     private record RequestLabels(String operation, String outcome) {}
 
     private final MeterFamily<RequestLabels, Timer> requests;
     private final MeterFamily<String, Counter> errors;
     private final Counter received;
     private final Counter sent;
+    private final LatencyWindow logWrites;
+    private final long inlineBytesMax;
 
-    public GatewayMeters(MeterGroup group) {
+    /** Also records the latencies of inline uploads and deletes in {@code logWrites}. */
+    public GatewayMeters(MeterGroup group, LatencyWindow logWrites, long inlineBytesMax) {
+        this.logWrites = logWrites;
+        this.inlineBytesMax = inlineBytesMax;
         this.requests =
                 new MeterFamily<>(labels ->
                         group.timer(
@@ -63,6 +74,8 @@ public final class GatewayMeters implements RequestListener {
                 .record(request.durationUs(), TimeUnit.MICROSECONDS);
         if (!request.errorCode().isEmpty()) {
             errors.of(request.errorCode()).increment();
+        } else if (WRITES.contains(request.operation()) && request.bytesIn() <= inlineBytesMax) {
+            logWrites.record(TimeUnit.MICROSECONDS.toNanos(request.durationUs()));
         }
         received.increment((double) request.bytesIn());
         sent.increment((double) request.bytesOut());

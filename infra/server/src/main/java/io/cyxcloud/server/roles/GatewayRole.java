@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
@@ -45,6 +44,7 @@ import io.cyxcloud.s3.S3Gateway;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
@@ -196,14 +196,18 @@ final class GatewayRole {
                         context.kafka(),
                         credentials,
                         () -> FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY)));
-        GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
+        GatewayMeters meters =
+                new GatewayMeters(
+                        parts.add(context.meters()),
+                        context.logWrites(),
+                        gateway.inlineSizeBytesMax());
         RequestListener listener =
                 context.traces()
                         .ofGateway(
                                 withRequestIdMdc(listener(config, context, meters, gate, parts)));
         Backpressure backpressure = new Backpressure();
- parts.add(backpressure.follow(context.kafka(), metadata));
- AtomicInteger port = new AtomicInteger(gateway.port());
+        parts.add(backpressure.follow(context.kafka(), metadata));
+        AtomicInteger port = new AtomicInteger(gateway.port());
         S3Gateway listening =
                 parts.add(
                         S3Gateway.start(
@@ -220,7 +224,9 @@ final class GatewayRole {
                                         secrets,
                                         webIdentities(config.gateway()),
                                         AuditLog.of(context.foregroundLog())),
-                                probes(config, context.healthChecks(), metadata), new WriteLimiter(backpressure::onWrite, gateway.requestsInFlightMax() / 2),
+                                probes(config, context.healthChecks(), metadata),
+                                new WriteLimiter(
+                                        backpressure::onWrite, gateway.requestsInFlightMax() / 2),
                                 parts.add(
                                         new ReadThroughSources(
                                                 metadata,

@@ -9,6 +9,7 @@ import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +40,7 @@ public final class RoleReporter {
     private final List<RoleKind> roles;
     private final HealthChecks checks;
     private final EventLog log;
+    private final LatencyWindow logWrites;
     private final Map<RoleKind, Long> unreadySinceNs = new EnumMap<>(RoleKind.class);
     private List<RoleReadiness> reported = List.of();
     private long reportedNs;
@@ -48,6 +50,7 @@ public final class RoleReporter {
         this.roles = roles;
         this.checks = context.healthChecks();
         this.log = context.backgroundLog();
+        this.logWrites = context.logWrites();
     }
 
     /**
@@ -105,7 +108,8 @@ public final class RoleReporter {
     }
 
     private CompletableFuture<?> append(List<RoleReadiness> readiness) {
-        return log.append(
-                Topics.ROLE_REPORTS, 0, RecordKeys.ofText(name), new RoleReport(name, readiness));
+        LatencyWindow.Snapshot writes = logWrites.take();
+        var report = new RoleReport(name, readiness, writes.count(), writes.p99Us());
+        return log.append(Topics.ROLE_REPORTS, 0, RecordKeys.ofText(name), report);
     }
 }

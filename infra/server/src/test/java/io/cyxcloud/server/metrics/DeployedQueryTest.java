@@ -23,6 +23,7 @@ import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import io.cyxcloud.shardstore.node.ShardOperation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,8 @@ class DeployedQueryTest {
         try (ProcessMonitor monitor = ProcessMonitor.withoutServer()) {
             monitor.meters().watchProcess();
             MeterGroup group = monitor.meters().group();
-            GatewayMeters gateway = new GatewayMeters(group);
+            LatencyWindow logWrites = new LatencyWindow();
+            GatewayMeters gateway = new GatewayMeters(group, logWrites, 0);
             for (Operation operation : Operation.values()) {
                 gateway.onCompleted(request(operation.text(), 200, "", false));
             }
@@ -95,6 +97,7 @@ class DeployedQueryTest {
                 gateway.onCompleted(request("", error.status(), error.code(), false));
             }
             gateway.onCompleted(request("", 200, "", true));
+            assertThat(logWrites.take().count()).as("a PUT and a DELETE").isEqualTo(2);
             DiskMeters disk = new DiskMeters(group, new DiskId("n1"));
             for (ShardOperation operation : ShardOperation.values()) {
                 disk.onCompleted(operation, null, 0, 1);

@@ -1,14 +1,15 @@
 package io.cyxcloud.repair.core.pace;
 
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.value.DiskId;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Derives the background throttle from the latencies of gateways' requests that disks report in
- * heartbeats, both for the cluster and for individual slow disks. The same heartbeats always yield
- * the same throttle. Not thread-safe.
+ * heartbeats, both for the cluster and for individual slow disks. Gateways report the writes that
+ * reach no disk. The same records always yield the same throttle. Not thread-safe.
  */
 public final class LatencyThrottler {
     /** A disk without a heartbeat for this long is dropped. */
@@ -38,12 +39,20 @@ public final class LatencyThrottler {
 
     private final ThrottleLimits limits;
     private final Limiters cluster;
+    private final AimdLimiter logWrites;
     private final Map<DiskId, Limiters> disks = new HashMap<>();
     private long nextExpiryMs;
 
     public LatencyThrottler(ThrottleLimits limits) {
         this.limits = limits;
         this.cluster = new Limiters(limits.floor(), limits.clusterRise());
+        // There may be one gateway, whose latency is as noisy as that of one disk.
+        this.logWrites = new AimdLimiter(limits.floor(), limits.diskRise());
+    }
+
+    /** Applies a process's report, given its log timestamp in Unix ms. */
+    public void onReport(RoleReport report, long atMs) {
+        logWrites.addSample(report.logWriteCount(), report.logWriteP99Us(), atMs);
     }
 
     /**
@@ -70,20 +79,24 @@ public final class LatencyThrottler {
                 slowed.put(id, disk.fraction());
             }
         });
-        return new BackgroundThrottle(cluster.fraction(), slowed);
+        return new BackgroundThrottle(Math.min(cluster.fraction(), logWrites.fraction()), slowed);
     }
 
     /** Returns the cluster's latencies for people. */
     public String describe() {
-        return describe("read", cluster.reads) + "; " + describe("write", cluster.writes);
+        return String.join(
+                "; ",
+                describe("read", "a disk", cluster.reads),
+                describe("write", "a disk", cluster.writes),
+                describe("inline write", "the gateway", logWrites));
     }
 
-    private static String describe(String kind, AimdLimiter limiter) {
+    private static String describe(String kind, String place, AimdLimiter limiter) {
         if (limiter.latencyUs() == 0) {
             return "no gateway " + kind + "s";
         }
-        return "gateway %s latency is %.1f ms at a disk"
-                        .formatted(kind, limiter.latencyUs() / 1_000)
+        return "gateway %s latency is %.1f ms at %s"
+                        .formatted(kind, limiter.latencyUs() / 1_000, place)
                 + (Double.isInfinite(limiter.baselineUs())
                         ? ""
                         : ", baseline %.1f ms".formatted(limiter.baselineUs() / 1_000));

@@ -3,10 +3,12 @@ package io.cyxcloud.repair.core.pace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.testkit.Seeds;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -149,5 +151,21 @@ class LatencyThrottlerTest {
         BackgroundThrottle throttle = foreground.throttle();
         assertThat(throttle.of(new DiskId("n0"))).isLessThan(0.2);
         assertThat(throttle.of(new DiskId("n5"))).as("-Dseed=" + seed).isGreaterThan(0.5);
+    }
+
+    @Test
+    void yieldsToInlineWritesThatNoDiskSees() {
+        assertThat(report(100, BASELINE_US)).isEqualTo(1);
+        assertThat(report(100, 3 * BASELINE_US)).isEqualTo(ThrottleLimits.DEFAULT.floor());
+        assertThat(report(0, 0)).isEqualTo(1);
+    }
+
+    /** Returns the fraction after two minutes of a gateway's reports, with idle disks. */
+    private double report(long writeCount, long p99Us) {
+        for (int i = 0; i < MINUTE_S; i++) {
+            simulate(2, 0, 0);
+            foreground.onReport(new RoleReport("m1", List.of(), writeCount, p99Us), nowMs);
+        }
+        return foreground.throttle().ofCluster();
     }
 }
