@@ -4,7 +4,7 @@ package io.cyxcloud.events.object;
 public enum GrowthStep {
     /** A parent begins to journal its changes. */
     BEGIN,
-    /** A child drops a batch of the rows that it adopted in an earlier generation of the log. */
+    /** A child drops a batch of the rows that it adopted in an earlier copy. */
     CLEAR,
     /** A parent stops changing. */
     SEAL,
@@ -15,5 +15,7 @@ public enum GrowthStep {
     /** A parent drops a batch of its hidden rows and its journal. */
     PRUNE,
     /** A parent learns that its children have copied more pages, and may journal more. */
-    RENEW
+    RENEW,
+    /** A partition leaves a copy that another has left. A parent accepts writes again. */
+    ABANDON
 }

@@ -795,7 +795,7 @@ public sealed interface ObjectCommand {
         /** Returns the new partition count. */
         int targetCount();
 
-        /** Identifies a copy. It rises with the log's generation, and with each new journal. */
+        /** Identifies a copy. It rises with the log's generation, and when a journal ends. */
         long generation();
     }
 

@@ -93,6 +93,7 @@ final class GrowthDriver {
     boolean step() throws InterruptedException {
         GrowthPlan plan = read();
         boolean isUnchanged = plan.equals(lastPlan);
+        isCaughtUp &= lastPlan != null && lastPlan.generation() == plan.generation();
         lastPlan = plan;
         if (plan.isBroken()) {
             // One reading may span the steps of another driver.
@@ -166,10 +167,9 @@ final class GrowthDriver {
 
     private void advance(Advance advance, GrowthPlan plan) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
+        long copy = plan.generationOf(advance.step());
         for (int p : advance.partitions()) {
-            var command =
-                    new AdvanceGrowth(
-                            newId(), advance.targetCount(), plan.generationOf(p), advance.step());
+            var command = new AdvanceGrowth(newId(), advance.targetCount(), copy, advance.step());
             appends.add(append(p, command));
         }
         await(appends);
@@ -201,7 +201,7 @@ final class GrowthDriver {
                                 new AdoptRows(
                                         newId(),
                                         plan.layouts().size(),
-                                        plan.generationOf(child.partition()),
+                                        plan.generation(),
                                         page.upTo(),
                                         page.upTo(),
                                         List.of(),
@@ -233,7 +233,7 @@ final class GrowthDriver {
                             new AdoptRows(
                                     newId(),
                                     plan.layouts().size(),
-                                    plan.generationOf(child.partition()),
+                                    plan.generation(),
                                     after,
                                     page.upTo(),
                                     child.rows(),

@@ -3,6 +3,8 @@ package io.cyxcloud.backup.growth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.GrowthStep;
@@ -115,6 +117,67 @@ class GrowthDriverTest {
     }
 
     @Test
+    void writesResumeIfAJournalEndsDuringThePause() throws Exception {
+        var cluster = new Cluster(400);
+        cluster.driveUntil("SEAL");
+        cluster.placement.skipCommands(1, JournalLease.COMMANDS_MAX);
+        assertThat(cluster.endPause()).isEqualTo("| SEAL | ABANDON | ABANDON");
+        cluster.finish();
+    }
+
+    @Test
+    void writesResumeAfterARecoveryDuringThePause() throws Exception {
+        assertThat(recoveredBeforeTheLastChild().endPause())
+                .isEqualTo("| CLEAR | ABANDON | ABANDON | ABANDON");
+    }
+
+    @Test
+    void aDriverThatPausesWhileItAbandonsACopyHarmsNothing() throws Exception {
+        for (int at = 1; at <= TARGET; at++) {
+            Cluster cluster = recoveredBeforeTheLastChild();
+            cluster.beforeAppend(cluster.appendCount.get() + at, () -> cluster.driveUntil("SWITCH"));
+            cluster.finish();
+        }
+    }
+
+    @Test
+    void lateCommandsOfAnAbandonedCopyChangeNothing() throws Exception {
+        Cluster cluster = recoveredBeforeTheLastChild();
+        var _ = cluster.endPause();
+        List<Runnable> late = List.copyOf(cluster.repeats);
+        GrowthDriver driver = cluster.driver(TARGET);
+        for (int step = 0; step < STEPS_MAX && driver.step(); step++) {
+            var before = List.of(cluster.layout(0), cluster.layout(1));
+            late.forEach(Runnable::run);
+            assertThat(List.of(cluster.layout(0), cluster.layout(1))).isEqualTo(before);
+            cluster.put();
+        }
+        cluster.finish();
+    }
+
+    @Test
+    void aCommandForAllPartitionsIsRepeatedAfterAnAbandonedPause() {
+        var cluster = new Cluster(1);
+        cluster.send(0, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.BEGIN));
+        cluster.beforeAppend(1, () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.SEAL)));
+        cluster.beforeAppend(2, () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 1, GrowthStep.ABANDON)));
+        new RoutedMetadata(cluster.placement.route(), cluster, GrowthDriver.TIMEOUT)
+                .appendToAll(new ObjectCommand.IdleTick(newId()));
+        assertThat(cluster.appendCount).hasValue(4);
+    }
+
+    @Test
+    void aParentThatHasLostItsLastStepsSwitchesOnlyFromTheSealOfItsChildren() {
+        var sealed = new LayoutRow(GrowthPhase.SEALED, 2, 4, 0, Bytes.EMPTY, 10);
+        var open = new LayoutRow(GrowthPhase.STABLE, 4, 4, 0, Bytes.EMPTY, 10);
+        var later = new LayoutRow(GrowthPhase.STABLE, 4, 4, 0, Bytes.EMPTY, 30);
+        var plan = new GrowthPlan(List.of(sealed, later, open, later), 1);
+        assertThat(plan.isBroken()).isFalse();
+        assertThat(plan.next(false)).contains(new GrowthPlan.Advance(GrowthStep.SWITCH, 4, List.of(0)));
+        assertThat(new GrowthPlan(List.of(sealed, later, later, later), 1).isBroken()).isTrue();
+    }
+
+    @Test
     void countsTheCopiedAndThePrunedRows() throws Exception {
         var cluster = new Cluster(400);
         var counts = new StateCounts(cluster.placement.route(), GrowthDriver.TIMEOUT);
@@ -181,6 +244,19 @@ class GrowthDriverTest {
                 .hasMessageContaining("[4, 8, 16, 32, 64]");
     }
 
+    /** Returns a paused cluster in which all children but one have switched. */
+    private static Cluster recoveredBeforeTheLastChild() throws InterruptedException {
+        var rehearsal = new Cluster(16);
+        rehearsal.driveUntil("last");
+        var cluster = new Cluster(16);
+        cluster.beforeAppend(rehearsal.appendCount.get(), () -> {
+            throw new MetadataUnavailableException("killed");
+        });
+        assertThatThrownBy(() -> cluster.driveUntil("last")).hasMessage("killed");
+        cluster.generation++;
+        return cluster;
+    }
+
     private static int appendCount() throws InterruptedException {
         var cluster = new Cluster(16);
         cluster.finish();
@@ -199,6 +275,7 @@ class GrowthDriverTest {
         private final List<String> trace = new CopyOnWriteArrayList<>();
         private final AtomicInteger appendCount = new AtomicInteger();
         private final Map<Integer, Executable> faults = new HashMap<>();
+private final List<Runnable> repeats = new CopyOnWriteArrayList<>();
         private long generation;
 
         Cluster(int keyCount) {
@@ -266,6 +343,17 @@ class GrowthDriverTest {
             }
         }
 
+        /** Returns the steps until writes resume. */
+        String endPause() throws InterruptedException {
+            trace.clear();
+            GrowthDriver driver = driver(TARGET);
+            while (!layout(0).phase().isWritable()) {
+                assertThat(driver.step()).isTrue();
+            }
+            IntStream.range(0, 16).forEach(_ -> assertThat(put()).isTrue());
+            return String.join(" ", trace);
+        }
+
         void send(int partition, ObjectCommand command) {
             placement.append(Topics.OBJECT_COMMANDS, partition, new byte[1], command).join();
         }
@@ -279,6 +367,7 @@ class GrowthDriverTest {
         @Override
         public <T> CompletableFuture<LogPosition> append(
                 Topic<T> topic, int partition, byte[] key, T value) {
+repeats.add(() -> placement.append(topic, partition, key, value).join());
             try {
                 faults.getOrDefault(appendCount.incrementAndGet(), () -> {}).execute();
             } catch (Throwable e) {

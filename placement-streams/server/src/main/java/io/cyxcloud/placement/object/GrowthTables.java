@@ -97,7 +97,7 @@ public final class GrowthTables {
             return;
         }
         if (layout.phase() == GrowthPhase.COPYING && lease().hasEnded(offset)) {
-            next = LayoutDecider.abandon(layout);
+            next = LayoutDecider.abandon(layout, Math.max(next.generation(), layout.generation() + 1));
         } else if (next.phase() == GrowthPhase.COPYING) {
             putLease(
                     new JournalLease(
@@ -117,7 +117,7 @@ public final class GrowthTables {
                                             at.get()[0] == ObjectKeys.JOURNAL
                                                     || isForeign(at, layout),
                                     at -> replace(at, null));
-                    case BEGIN, RENEW, SEAL, SWITCH, OPEN -> next;
+                    case BEGIN, RENEW, SEAL, SWITCH, OPEN, ABANDON -> next;
                 });
     }
 

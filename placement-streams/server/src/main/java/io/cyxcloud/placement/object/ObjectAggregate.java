@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
@@ -158,8 +159,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         boolean isPaused = !growth.layout().phase().isWritable();
         return switch (sent) {
             case AdvanceGrowth step
-                    when step.step() == GrowthStep.OPEN
-                            && LayoutDecider.advance(growth.layout(), step, at.offset()) != null ->
+                    when isPaused && LayoutDecider.advance(growth.layout(), step, at.offset()) instanceof LayoutRow next && next.phase().isWritable() ->
                     new Change<>(
                             null, null, () -> open(step, at), List::of, () -> decide(step, at));
             case AdvanceGrowth step ->

@@ -101,7 +101,9 @@ final class GrowthModelTest {
             growth.begin(target);
             run(50);
             growth.clear();
-            run(150);
+            run(50);
+            growth.abandon();
+            run(100);
             growth.switchOver();
             run(100);
             growth.prune();
@@ -155,6 +157,15 @@ final class GrowthModelTest {
         growth.whilePaused = () -> at.apply(0, at.proposal(windowMs));
         growth.switchOver();
         assertThat(List.of(0, 1)).allMatch(one -> at.served.object(one).horizonMs() == windowMs);
+    }
+
+    @Test
+    void aProposalDuringAnAbandonedPauseAppliesAfterIt() {
+        long windowMs = 2 * PackFixture.HORIZON_MS;
+        growth.begin(2);
+        growth.whilePaused = () -> at.apply(0, at.proposal(windowMs));
+        growth.abandon();
+        assertThat(at.served.object(0).horizonMs()).isEqualTo(windowMs);
     }
 
     @Test

@@ -50,6 +50,20 @@ final class RandomGrowth {
         } while (isAny(GrowthPhase.CLEARING));
     }
 
+    /** Goes into the pause, and begins again from there. */
+    void abandon() {
+        advance(GrowthStep.SEAL, 0, parents);
+        copyAll();
+        generation++;
+        advance(GrowthStep.ABANDON, parents, target);
+        advance(GrowthStep.ABANDON, 1, parents);
+        advance(GrowthStep.ABANDON, 0, 1);
+        int wanted = target;
+        target = parents; // A parent that has left the copy prunes under its own count.
+        prune();
+        begin(wanted);
+    }
+
     /** Takes one step that leaves the cluster writable. */
     void step() {
         if (isAny(GrowthPhase.COPYING)) {
@@ -80,7 +94,8 @@ final class RandomGrowth {
     }
 
     void prune() {
-        while (isAny(GrowthPhase.PRUNING)) {
+        for (int batch = 0; isAny(GrowthPhase.PRUNING); batch++) {
+            assert batch < 1_000 : "pruning does not end";
             pruneOnce();
         }
     }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param layouts those of all partitions up to the new count. The first must be read before the
  *     others, which then have taken every step that precedes its own.
  */
-public record GrowthPlan(List<LayoutRow> layouts, long generation) {
+public record GrowthPlan(List<LayoutRow> layouts, long logGeneration) {
     public static final int PARTITIONS_MAX = 64;
 
     /** Work for some partitions. */
@@ -41,9 +41,13 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
         return layouts.getFirst().count();
     }
 
-    /** Identifies a child's copy. A recovery or a new journal in its parent starts another. */
-    public long generationOf(int child) {
-        return (generation << Integer.SIZE) + layouts.get(child % count()).generation();
+    /** Identifies the copy that unfinished children need. A recovery starts another. */
+    public long generation() {
+        return Math.max(storedGeneration(), logGeneration << Integer.SIZE);
+    }
+
+    private long storedGeneration() {
+        return layouts.stream().mapToLong(LayoutRow::generation).max().orElseThrow();
     }
 
     /** Returns whether keys have two owners or none, which only lost commands can cause. */
@@ -57,11 +61,20 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
                             .limit(one.count())
                             .anyMatch(peer -> !peer.phase().isReadable());
             if ((isWritable && one.count() < highest)
-                    || (lacksPeer && (isWritable || p < count()))) {
+                    || (lacksPeer && (isWritable || p < count()))
+                    || (one.phase() == GrowthPhase.SEALED && hasChildOfAnotherSeal(p))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean hasChildOfAnotherSeal(int parent) {
+        LayoutRow sealed = layouts.get(parent);
+        return IntStream.iterate(parent, p -> p < layouts.size(), p -> p + sealed.count())
+                .mapToObj(layouts::get)
+                .anyMatch(
+                        one -> one.phase().isReadable() && one.offsetBase() != sealed.offsetBase());
     }
 
     /**
@@ -70,7 +83,28 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
      * @param isCaughtUp whether the last copy reached the end of every parent
      */
     public Optional<Action> next(boolean isCaughtUp) {
-        return finish().or(() -> count() < layouts.size() ? grow(isCaughtUp) : Optional.empty());
+        return count() < layouts.size()
+                ? abandon().or(this::finish).or(() -> grow(isCaughtUp))
+                : finish();
+    }
+
+    /**
+     * Ends a copy that some partition has left, so that writes do not wait for the next. The first
+     * to leave had not finished its part, so no driver can switch to that copy. Children go first,
+     * because none may serve beside a writable parent.
+     */
+    private Optional<Action> abandon() {
+        int target = layouts.size();
+        Predicate<LayoutRow> behind =
+                one -> one.canAbandon() && one.generation() < storedGeneration();
+        return advance(GrowthStep.ABANDON, target, find(count(), target, behind))
+                .or(() -> advance(GrowthStep.ABANDON, target, find(1, count(), behind)))
+                .or(() -> advance(GrowthStep.ABANDON, target, find(0, 1, behind)));
+    }
+
+    /** Returns a step's generation. Only a stored one proves that earlier copies have failed. */
+    public long generationOf(GrowthStep step) {
+        return step == GrowthStep.ABANDON ? storedGeneration() : generation();
     }
 
     /** The steps after the first partition has switched. It takes each of them last. */
@@ -89,13 +123,13 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
     /** The steps until the first partition switches. It takes each of them first. */
     private Optional<Action> grow(boolean isCaughtUp) {
         int target = layouts.size();
-        List<Integer> stale =
-                IntStream.range(count(), target).filter(this::isStale).boxed().toList();
+        List<Integer> stale = find(count(), target, this::isStale);
+        // Another parent may have finished, if the log has lost the last steps of the first.
+        Predicate<LayoutRow> idle = in(GrowthPhase.STABLE).and(one -> one.count() < target);
         List<Integer> adopting = find(count(), target, in(GrowthPhase.ADOPTING));
         boolean isCopying = layouts.getFirst().phase() == GrowthPhase.COPYING;
-        return advance(GrowthStep.BEGIN, target, find(0, 1, in(GrowthPhase.STABLE)))
-                .or(() ->
-                        advance(GrowthStep.BEGIN, target, find(1, count(), in(GrowthPhase.STABLE))))
+        return advance(GrowthStep.BEGIN, target, find(0, 1, idle))
+                .or(() -> advance(GrowthStep.BEGIN, target, find(1, count(), idle)))
                 .or(() -> advance(GrowthStep.CLEAR, target, stale))
                 .or(() -> copy(isCopying && !isCaughtUp ? adopting : List.of(), false))
                 .or(() -> advance(GrowthStep.SEAL, target, find(0, 1, in(GrowthPhase.COPYING))))
@@ -105,10 +139,9 @@ public record GrowthPlan(List<LayoutRow> layouts, long generation) {
                 .or(() -> advance(GrowthStep.SWITCH, target, List.of(0)));
     }
 
-    private boolean isStale(int child) {
-        LayoutRow one = layouts.get(child);
+    private boolean isStale(LayoutRow one) {
         return one.phase() == GrowthPhase.CLEARING
-                || (one.phase() == GrowthPhase.ADOPTING && one.generation() != generationOf(child));
+                || (one.phase() == GrowthPhase.ADOPTING && one.generation() != generation());
     }
 
     private List<Integer> find(int from, int to, Predicate<LayoutRow> test) {

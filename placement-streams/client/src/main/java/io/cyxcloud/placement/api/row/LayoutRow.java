@@ -7,7 +7,7 @@ import io.cyxcloud.events.value.Bytes;
  *
  * @param count the partition count under which it owns keys; 0 until a child has all its rows
  * @param targetCount the count after the current growth, or else {@code count}
- * @param generation that of the copy that a child adopts; in a parent, the journals given up
+ * @param generation identifies the copy that it takes part in; rises each time that starts again
  * @param cursor the last key of the parent's store that was adopted or pruned; empty for none
  * @param offsetBase added to command offsets wherever they must rise for a key across a growth
  * @param rowCount the rows that a child has adopted, or a parent has pruned; only shows progress
@@ -40,5 +40,14 @@ public record LayoutRow(
         return partition < initialCount
                 ? new LayoutRow(GrowthPhase.STABLE, initialCount, initialCount, 0, Bytes.EMPTY, 0)
                 : new LayoutRow(GrowthPhase.CLEARING, 0, 0, 0, Bytes.EMPTY, 0);
+    }
+
+    /** Returns whether it takes part in a copy that it can still leave. */
+    public boolean canAbandon() {
+        return switch (phase) {
+            case COPYING, SEALED, ADOPTING -> true;
+            case SWITCHED -> cursor.size() > 0; // Only a child has one.
+            case STABLE, CLEARING, PRUNING -> false;
+        };
     }
 }

@@ -23,6 +23,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomesResponse;
 import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -187,18 +188,18 @@ public final class CommandExecutor {
     /** See {@link io.cyxcloud.placement.api.Metadata#appendToAll}. */
     public List<Long> appendToAll(ObjectCommand command, Deadline deadline) {
         byte[] key = RecordKeys.ofText("all");
-        List<Long> offsets = List.of();
-        // Every pause ends with a higher count, so an equal one proves that there was none.
-        for (int count = partitions.awaitWritable(0, deadline);
-                count != offsets.size();
-                count = partitions.awaitWritable(0, deadline)) {
+        while (true) {
+            LayoutRow before = partitions.awaitWritable(0, deadline);
             var appends =
-                    IntStream.range(0, count)
+                    IntStream.range(0, before.count())
                             .mapToObj(to -> log.append(Topics.OBJECT_COMMANDS, to, key, command))
                             .toList();
-            offsets = appends.stream().map(append -> await(append, deadline).offset()).toList();
+            var offsets = appends.stream().map(append -> await(append, deadline).offset()).toList();
+            // Every pause raises the base, so an equal one proves that there was none.
+            if (partitions.awaitWritable(0, deadline).offsetBase() == before.offsetBase()) {
+                return offsets;
+            }
         }
-        return offsets;
     }
 
     /**

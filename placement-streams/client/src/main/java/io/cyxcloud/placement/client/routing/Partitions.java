@@ -150,12 +150,12 @@ public final class Partitions {
                 deadline);
     }
 
-    /** Waits until no growth pauses a partition, and returns its count. */
-    int awaitWritable(int partition, Deadline deadline) {
+    /** Waits until no growth pauses a partition, and returns its layout. */
+    LayoutRow awaitWritable(int partition, Deadline deadline) {
         while (true) {
             LayoutRow layout = layout(partition, deadline);
             if (layout.phase().isWritable()) {
-                return layout.count();
+                return layout;
             }
             deadline.sleep(POLL);
         }

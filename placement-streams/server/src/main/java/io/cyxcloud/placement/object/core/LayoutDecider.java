@@ -29,7 +29,7 @@ public final class LayoutDecider {
                             GrowthPhase.COPYING,
                             layout.count(),
                             target,
-                            layout.generation(),
+                            command.generation(),
                             Bytes.EMPTY,
                             base);
             case CLEAR ->
@@ -58,6 +58,7 @@ public final class LayoutDecider {
                             0,
                             Bytes.EMPTY,
                             base);
+            case ABANDON -> abandon(layout, command.generation());
             case PRUNE, RENEW -> layout;
         };
     }
@@ -66,33 +67,32 @@ public final class LayoutDecider {
         GrowthPhase phase = layout.phase();
         int target = command.targetCount();
         boolean isCurrent = target == layout.targetCount();
+        long lead = command.generation() - layout.generation();
         return switch (command.step()) {
             case BEGIN ->
                     phase == GrowthPhase.STABLE
+                            && lead >= 0
                             && target > layout.count()
                             && target % layout.count() == 0;
             case CLEAR ->
                     phase == GrowthPhase.CLEARING
-                            ? command.generation() >= layout.generation()
-                            : phase == GrowthPhase.ADOPTING
-                                    && command.generation() > layout.generation();
-            case SEAL, RENEW -> isCurrent && phase == GrowthPhase.COPYING;
+                            ? lead >= 0
+                            : phase == GrowthPhase.ADOPTING && lead > 0;
+            case ABANDON -> target >= layout.targetCount() && lead > 0 && layout.canAbandon();
+            case SEAL, RENEW -> isCurrent && lead >= 0 && phase == GrowthPhase.COPYING;
             case SWITCH -> isCurrent && phase == GrowthPhase.SEALED;
             case OPEN -> isCurrent && phase == GrowthPhase.SWITCHED;
             case PRUNE -> isCurrent && phase == GrowthPhase.PRUNING;
         };
     }
 
-    /** Returns the layout of a parent that drops an incomplete journal, to begin again. */
-    public static LayoutRow abandon(LayoutRow layout) {
+    /** Returns the layout of a parent that drops its journal, or a child that drops its rows. */
+    public static LayoutRow abandon(LayoutRow layout, long generation) {
         int count = layout.count();
-        return new LayoutRow(
-                GrowthPhase.PRUNING,
-                count,
-                count,
-                layout.generation() + 1,
-                Bytes.EMPTY,
-                layout.offsetBase());
+        long base = layout.offsetBase();
+        return layout.phase() == GrowthPhase.COPYING || layout.phase() == GrowthPhase.SEALED
+                ? new LayoutRow(GrowthPhase.PRUNING, count, count, generation, Bytes.EMPTY, base)
+                : new LayoutRow(GrowthPhase.CLEARING, 0, 0, generation, Bytes.EMPTY, 0);
     }
 
     /** Returns the layout after clearing or pruning up to a cursor, which is empty at the end. */
