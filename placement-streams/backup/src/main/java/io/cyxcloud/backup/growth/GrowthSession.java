@@ -5,6 +5,7 @@ import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.CommandLog;
@@ -22,6 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 
 /** The clients of one {@link GrowthDriver}. Blocking and not thread-safe. */
 final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
@@ -92,12 +95,25 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
     @Override
     public void requireLogSpace() throws InterruptedException {
         if (System.nanoTime() - nextSpaceCheckNs >= 0) {
-            for (BrokerDisk disk : disks.read()) {
+            for (BrokerDisk disk : readDisks()) {
                 if (disk.isLow()) {
                     throw new OperatorException(disk.finding());
                 }
             }
             nextSpaceCheckNs = System.nanoTime() + SPACE_CHECK_INTERVAL.toNanos();
+        }
+    }
+
+    /** An external Kafka may refuse to report its disks. Gateways then keep writing too. */
+    private List<BrokerDisk> readDisks() throws InterruptedException {
+        try {
+            return disks.read();
+        } catch (LogUnavailableException e) {
+            Throwable reply = e.getCause() == null ? null : e.getCause().getCause();
+            if (reply instanceof ApiException && !(reply instanceof RetriableException)) {
+                return List.of();
+            }
+            throw e;
         }
     }
 
