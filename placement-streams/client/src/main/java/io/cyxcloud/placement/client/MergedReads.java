@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries every object partition, and merges their pages into one. Thread-safe. */
 final class MergedReads {
+    private record Merged(ObjectPage page, List<ObjectPageResponse> parts) {}
+
     private final RetryingQueryClient client;
     private final Partitions partitions;
 
@@ -43,10 +45,16 @@ final class MergedReads {
             BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
             ListQuery query,
             Deadline until) {
-        return partitions.across(() -> until, count -> list(count, queryFactory, query, until));
+        Merged merged =
+                partitions.across(
+                        () -> until,
+                        count -> list(count, queryFactory, query, until),
+                        (pass, count) ->
+                                pass.parts.stream().allMatch(one -> one.partitionCount() == count));
+        return new FencedRead<>(merged.page, anyFence(merged.parts, ObjectPageResponse::fencedBy));
     }
 
-    private FencedRead<ObjectPage> list(
+    private Merged list(
             int partitionCount,
             BiFunction<Integer, ListQuery, MetadataQuery> queryFactory,
             ListQuery query,
@@ -78,13 +86,14 @@ final class MergedReads {
                 calls.add(() -> client.query(next, ObjectPageResponse.class, until));
             }
             List<ObjectPageResponse> further = client.inParallel(calls, until);
-            further.stream().filter(one -> one.fencedBy() != null).forEach(responses::add);
+            further.stream()
+                    .filter(one -> one.fencedBy() != null || one.partitionCount() != partitionCount)
+                    .forEach(responses::add);
             for (int i = 0; i < further.size(); i++) {
                 merge.add(incomplete.get(i), ListingPages.listing(further.get(i).page()));
             }
         }
-        return new FencedRead<>(
-                ListingPages.page(merge.page()), anyFence(responses, ObjectPageResponse::fencedBy));
+        return new Merged(ListingPages.page(merge.page()), responses);
     }
 
     /** Skips the empty pages that a clone's partitions can return. */
@@ -114,9 +123,13 @@ final class MergedReads {
     }
 
     private FencedRead<VersionPage> mergeVersions(VersionsQuery query, Deadline until) {
+        IntFunction<VersionPageResponse> read =
+                p -> client.query(new ListVersions(p, query), VersionPageResponse.class, until);
         List<VersionPageResponse> responses =
-                queryAllPartitions(
-                        p -> new ListVersions(p, query), VersionPageResponse.class, until);
+                partitions.across(
+                        () -> until,
+                        count -> partitions.inEach(count, until, read),
+                        (all, count) -> all.stream().allMatch(a -> a.partitionCount() == count));
         VersionPage page =
                 ListingPages.versionPage(
                         Listing.mergePartiallyScanned(

@@ -118,6 +118,11 @@ public final class ObjectView implements PartitionView {
         return growth.layout().offsetBase() > 0 && !growth.owns(bucket, key);
     }
 
+    /** Waits for a switch in progress, which hides rows before it publishes its count. */
+    public int partitionCount() {
+        return open.readAtomically(growth::layout).count();
+    }
+
     public MovingRowsResponse movingRows(FindMovingRows find) {
         return open.readAtomically(() -> MovingRowsScan.page(rows, growth.layout(), find));
     }

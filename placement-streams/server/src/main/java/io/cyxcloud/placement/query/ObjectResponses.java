@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ListedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
@@ -31,6 +32,7 @@ import io.cyxcloud.placement.api.query.PackMember;
 import io.cyxcloud.placement.api.query.VersionPage;
 import io.cyxcloud.placement.api.row.MarkerRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
+import io.cyxcloud.placement.listing.core.Listing;
 import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import java.util.ArrayList;
@@ -106,7 +108,8 @@ final class ObjectResponses {
     static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {
         DeletionId fence = view.fencedBy(list.query().bucket());
         var page = ListingPages.page(view.objectsAsOf(list.query(), list.timeMs()));
-        return checkHistoryWindow(view, list.timeMs(), new ObjectPageResponse(page, fence));
+        return checkHistoryWindow(
+                view, list.timeMs(), new ObjectPageResponse(page, fence, view.partitionCount()));
     }
 
     /**
@@ -154,7 +157,8 @@ final class ObjectResponses {
         DeletionId fence = view.fencedBy(list.query().bucket());
         return new VersionPageResponse(
                 ListingPages.versionPage(view.versions(list.query())),
-                recheck(view, list.query().bucket(), fence));
+                recheck(view, list.query().bucket(), fence),
+                view.partitionCount());
     }
 
     static MetadataResponse stored(ObjectView view, ListStoredVersions list) {
@@ -178,7 +182,12 @@ final class ObjectResponses {
         DeletionId fence = view.fencedBy(list.query().bucket());
         return new ObjectPageResponse(
                 ListingPages.page(view.objects(list.query())),
-                recheck(view, list.query().bucket(), fence));
+                recheck(view, list.query().bucket(), fence),
+                view.partitionCount());
+    }
+
+    static MetadataResponse unfenced(ObjectView view, Listing<ListedObject> listing) {
+        return new ObjectPageResponse(ListingPages.page(listing), null, view.partitionCount());
     }
 
     static MetadataResponse uploads(ObjectView view, ListUploads list) {

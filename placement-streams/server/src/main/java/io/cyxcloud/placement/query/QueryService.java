@@ -76,7 +76,6 @@ import io.cyxcloud.placement.api.query.MetadataResponse.LastPurgeResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.NotOwnerResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ObjectOutcomeResponse;
-import io.cyxcloud.placement.api.query.MetadataResponse.ObjectPageResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OutcomeUnknownResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.OwnersResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.SettingResponse;
@@ -94,7 +93,6 @@ import io.cyxcloud.placement.api.row.VersionRow;
 import io.cyxcloud.placement.bucket.BucketView;
 import io.cyxcloud.placement.chunk.ChunkView;
 import io.cyxcloud.placement.identity.IdentityView;
-import io.cyxcloud.placement.listing.core.ListingPages;
 import io.cyxcloud.placement.object.ObjectView;
 import io.cyxcloud.placement.query.ReadBarrier.WaitPolicy;
 import io.cyxcloud.placement.runtime.NotServedException;
@@ -421,12 +419,9 @@ public final class QueryService implements MetadataRoute {
             case FindClones find -> view.clones(find);
             case FindUnreplicated find -> view.unreplicated(find);
             case FindCloneSpace find -> view.cloneSpace(find);
-            case ListClaims list ->
-                    new ObjectPageResponse(ListingPages.page(view.claims(list.query())), null);
-            case ListPurges list ->
-                    new ObjectPageResponse(ListingPages.page(view.purgedKeys(list.query())), null);
-            case ListDeleted list ->
-                    new ObjectPageResponse(ListingPages.page(view.deleted(list)), null);
+            case ListClaims list -> ObjectResponses.unfenced(view, view.claims(list.query()));
+            case ListPurges list -> ObjectResponses.unfenced(view, view.purgedKeys(list.query()));
+            case ListDeleted list -> ObjectResponses.unfenced(view, view.deleted(list));
             case FindDeletedVersion find -> new DeletedVersionResponse(view.deletedVersion(find));
             case FindDeletionTimes find ->
                     new DeletionTimesResponse(view.deletionTimesMs(find.bucket()));

@@ -156,7 +156,7 @@ class QueryOverTlsTest {
                 case FindBucket(String name) when name.equals("late") -> late(within);
                 case FindBucket _ -> new BucketResponse(null);
                 case ListObjects list when list.partition() == 1 -> new NotOwnerResponse(1);
-                case ListObjects _ -> new ObjectPageResponse(largePage(), Given.deletion(1));
+                case ListObjects _ -> new ObjectPageResponse(largePage(), Given.deletion(1), 1);
                 default -> new InvalidQueryResponse("unknown");
             };
         }
@@ -192,7 +192,7 @@ class QueryOverTlsTest {
     void routesQueryToOwner() {
         HttpRoute route = warm(connect("gateway", address));
         assertThat(query(route, list(0)))
-                .isEqualTo(new ObjectPageResponse(largePage(), Given.deletion(1)));
+                .isEqualTo(new ObjectPageResponse(largePage(), Given.deletion(1), 1));
     }
 
     @Test

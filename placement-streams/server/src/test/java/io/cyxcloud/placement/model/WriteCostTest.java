@@ -9,6 +9,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcome;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectOutcomes;
@@ -19,6 +20,7 @@ import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.protocol.QueryProtocol;
 import java.nio.file.Path;
@@ -72,6 +74,21 @@ class WriteCostTest implements MetadataRoute {
                 .filteredOn(MetadataQuery.ObjectTableQuery.class::isInstance)
                 .hasSize(2 * PackFixture.OBJECT_PARTITIONS);
         assertThat(KEYS).allMatch(key -> at.metadata.object(at.bucket, key).isEmpty());
+    }
+
+    @Test
+    void aListingTakesOneQueryForEachPartition() {
+        var all = new ListQuery(at.bucket, "", "", "", 1_000);
+        putAll();
+        var _ = metadata.list(all);
+        queries.clear();
+
+        assertThat(metadata.list(all).entries()).hasSameSizeAs(KEYS);
+        assertThat(
+                        metadata.versions(new VersionsQuery(at.bucket, "", "", "", null, 1_000))
+                                .entries())
+                .hasSameSizeAs(KEYS);
+        assertThat(queries).hasSize(2 * PackFixture.OBJECT_PARTITIONS);
     }
 
     @Test

@@ -118,10 +118,10 @@ public sealed interface MetadataResponse {
         }
     }
 
-    record VersionPageResponse(VersionPage page, @Nullable DeletionId fencedBy)
+    record VersionPageResponse(VersionPage page, @Nullable DeletionId fencedBy, int partitionCount)
             implements MetadataResponse {}
 
-    record ObjectPageResponse(ObjectPage page, @Nullable DeletionId fencedBy)
+    record ObjectPageResponse(ObjectPage page, @Nullable DeletionId fencedBy, int partitionCount)
             implements MetadataResponse {}
 
     record PartsResponse(@Nullable PartPage page, @Nullable DeletionId fencedBy)

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -122,13 +123,21 @@ public final class Partitions {
      * @param deadline supplies the deadline of each check
      */
     public <T> T across(Supplier<Deadline> deadline, IntFunction<T> underCount) {
+        return across(deadline, underCount, (_, _) -> false);
+    }
+
+    /** Omits the check of a result in which every partition has reported the pass's count. */
+    public <T> T across(
+            Supplier<Deadline> deadline,
+            IntFunction<T> underCount,
+            BiPredicate<T, Integer> reportsCount) {
         int count = objectCount();
         if (count != agreedCount) {
             count = awaitAgreement(deadline.get());
         }
         while (true) {
             T result = underCount.apply(count);
-            int after = awaitAgreement(deadline.get());
+            int after = reportsCount.test(result, count) ? count : awaitAgreement(deadline.get());
             if (after == count) {
                 return result;
             }
