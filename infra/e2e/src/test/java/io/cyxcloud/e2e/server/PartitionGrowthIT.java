@@ -126,11 +126,25 @@ class PartitionGrowthIT {
         }
     }
 
-    /** Grows without a fault, and prints what that has cost the clients. */
+    /** Grows without a fault, reads throughout, and prints what that has cost the load. */
     private void grow(int count) throws Exception {
         var _ = cluster.awaitRound("before the growth");
         var _ = cluster.load().takeFailedCount();
-        run("topics", "grow", String.valueOf(count), "--yes");
+        TestServer server = cluster.anyServer();
+        try (var executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<String> command =
+                    executor.submit(
+                            () -> server.output("topics", "grow", String.valueOf(count), "--yes"));
+            // The command has its own timeout.
+            await().forever()
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(500))
+                    .until(() -> {
+                        checkReads();
+                        return command.isDone();
+                    });
+            TestServer.report(command.get());
+        }
         var _ = cluster.awaitRound("growth to " + count);
         TestServer.report(cluster.load().takeFailedCount() + " requests failed");
     }
@@ -184,6 +198,10 @@ class PartitionGrowthIT {
         var _ = cluster.awaitRound(count + " partitions");
         harness.finish();
         var _ = cluster.awaitHealthy(harness.victim(1).allDisks().size());
+        checkReads();
+    }
+
+    private void checkReads() {
         try (TestBucketClient s3 = client(VERSIONED);
                 TestBucketClient snapshot = client(VERSIONED + "--at--before")) {
             assertThat(s3.keys()).isEqualTo(KEYS.subList(KEYS.size() / 2, KEYS.size()));

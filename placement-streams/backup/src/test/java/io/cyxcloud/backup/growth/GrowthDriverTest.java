@@ -3,7 +3,6 @@ package io.cyxcloud.backup.growth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.log.LogPosition;
@@ -28,11 +27,13 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
@@ -73,6 +74,23 @@ class GrowthDriverTest {
         var cluster = new Cluster(400);
         cluster.finish();
         assertThat(cluster.appendCount.get()).isGreaterThan(appendCount() + 5 * TARGET);
+    }
+
+    /** The driver stands still during the reads, so one that waited for it would fail. */
+    @Test
+    void readsContinueAfterEveryStep() throws Exception {
+        var cluster = new Cluster(16);
+        GrowthDriver driver = cluster.driver(TARGET);
+        for (int step = 0; step < STEPS_MAX && driver.step(); step++) {
+            assertThat(cluster.keys)
+                    .allMatch(key -> cluster.client.object(BUCKET, key).isPresent());
+            // A listing waits for the one step between the switches of the parents.
+            if (cluster.layout(0).count() == cluster.layout(1).count()) {
+                assertThat(cluster.client.list(new ListQuery(BUCKET, "", "", "", 100)).entries())
+                        .extracting("key")
+                        .containsExactlyInAnyOrderElementsOf(cluster.keys);
+            }
+        }
     }
 
     @Test
@@ -135,7 +153,8 @@ class GrowthDriverTest {
     void aDriverThatPausesWhileItAbandonsACopyHarmsNothing() throws Exception {
         for (int at = 1; at <= TARGET; at++) {
             Cluster cluster = recoveredBeforeTheLastChild();
-            cluster.beforeAppend(cluster.appendCount.get() + at, () -> cluster.driveUntil("SWITCH"));
+            cluster.beforeAppend(
+                    cluster.appendCount.get() + at, () -> cluster.driveUntil("SWITCH"));
             cluster.finish();
         }
     }
@@ -159,8 +178,11 @@ class GrowthDriverTest {
     void aCommandForAllPartitionsIsRepeatedAfterAnAbandonedPause() {
         var cluster = new Cluster(1);
         cluster.send(0, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.BEGIN));
-        cluster.beforeAppend(1, () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.SEAL)));
-        cluster.beforeAppend(2, () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 1, GrowthStep.ABANDON)));
+        cluster.beforeAppend(
+                1, () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 0, GrowthStep.SEAL)));
+        cluster.beforeAppend(
+                2,
+                () -> cluster.send(0, new AdvanceGrowth(newId(), TARGET, 1, GrowthStep.ABANDON)));
         new RoutedMetadata(cluster.placement.route(), cluster, GrowthDriver.TIMEOUT)
                 .appendToAll(new ObjectCommand.IdleTick(newId()));
         assertThat(cluster.appendCount).hasValue(4);
@@ -173,7 +195,8 @@ class GrowthDriverTest {
         var later = new LayoutRow(GrowthPhase.STABLE, 4, 4, 0, Bytes.EMPTY, 30);
         var plan = new GrowthPlan(List.of(sealed, later, open, later), 1);
         assertThat(plan.isBroken()).isFalse();
-        assertThat(plan.next(false)).contains(new GrowthPlan.Advance(GrowthStep.SWITCH, 4, List.of(0)));
+        assertThat(plan.next(false))
+                .contains(new GrowthPlan.Advance(GrowthStep.SWITCH, 4, List.of(0)));
         assertThat(new GrowthPlan(List.of(sealed, later, later, later), 1).isBroken()).isTrue();
     }
 
@@ -249,9 +272,11 @@ class GrowthDriverTest {
         var rehearsal = new Cluster(16);
         rehearsal.driveUntil("last");
         var cluster = new Cluster(16);
-        cluster.beforeAppend(rehearsal.appendCount.get(), () -> {
-            throw new MetadataUnavailableException("killed");
-        });
+        cluster.beforeAppend(
+                rehearsal.appendCount.get(),
+                () -> {
+                    throw new MetadataUnavailableException("killed");
+                });
         assertThatThrownBy(() -> cluster.driveUntil("last")).hasMessage("killed");
         cluster.generation++;
         return cluster;
@@ -275,7 +300,7 @@ class GrowthDriverTest {
         private final List<String> trace = new CopyOnWriteArrayList<>();
         private final AtomicInteger appendCount = new AtomicInteger();
         private final Map<Integer, Executable> faults = new HashMap<>();
-private final List<Runnable> repeats = new CopyOnWriteArrayList<>();
+        private final List<Runnable> repeats = new CopyOnWriteArrayList<>();
         private long generation;
 
         Cluster(int keyCount) {
@@ -367,7 +392,7 @@ private final List<Runnable> repeats = new CopyOnWriteArrayList<>();
         @Override
         public <T> CompletableFuture<LogPosition> append(
                 Topic<T> topic, int partition, byte[] key, T value) {
-repeats.add(() -> placement.append(topic, partition, key, value).join());
+            repeats.add(() -> placement.append(topic, partition, key, value).join());
             try {
                 faults.getOrDefault(appendCount.incrementAndGet(), () -> {}).execute();
             } catch (Throwable e) {
