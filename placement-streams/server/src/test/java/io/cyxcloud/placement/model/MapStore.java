@@ -25,6 +25,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
 
     @Nullable StringBuffer writes;
 
+    /** Runs once, before the next lookup. */
+    Runnable beforeLookup = () -> {};
+
     private final String name;
     private Runnable beforeDelete = () -> {};
 
@@ -84,6 +87,9 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
 
     @Override
     public byte @Nullable [] get(Bytes key) {
+        Runnable hook = beforeLookup;
+        beforeLookup = () -> {};
+        hook.run();
         rowsRead.incrementAndGet();
         if (lookups != null) {
             lookups.append((char) key.get()[0]);

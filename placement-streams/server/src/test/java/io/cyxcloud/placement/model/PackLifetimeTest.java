@@ -91,6 +91,23 @@ final class PackLifetimeTest {
     }
 
     @Test
+    void aVersionThatIsPackedDuringTheScanDoesNotHideTheOthers(@TempDir Path directory) {
+        var one = new PackFixture(directory, 1);
+        List.of("a", "b", "c").forEach(key -> one.put(key, one.inline(), 0));
+        var moves = one.repack(one.inlineVersions(Long.MAX_VALUE)).iterator();
+        Runnable packOldest = () -> one.apply(0, moves.next());
+        MapStore store = one.objects.getFirst().store;
+
+        store.beforeLookup = packOldest;
+        assertThat(one.metadata.inlineVersions(0, Long.MAX_VALUE, Bytes.EMPTY, 1).versions())
+                .isEmpty();
+        store.beforeLookup = packOldest;
+        assertThat(one.metadata.oldestInline(0, Long.MAX_VALUE)).isNotEqualTo(Bytes.EMPTY);
+        packOldest.run();
+        assertThat(one.metadata.oldestInline(0, Long.MAX_VALUE)).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
     void repeatedStaleLateAndInvalidRelocationsChangeNothing() {
         at.put("key", at.inline(), 0);
         List<StoredVersion> found = at.inlineVersions(Long.MAX_VALUE);
