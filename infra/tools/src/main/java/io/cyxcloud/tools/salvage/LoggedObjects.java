@@ -149,7 +149,9 @@ final class LoggedObjects {
             try (CloseableStack opened = new CloseableStack()) {
                 Rows stored = open(plan, MetadataTable.OBJECTS, p, limits, commands, opened);
                 int count =
-                        new GrowthTables(stored, p, limits.objectPartitionCount()).layout().count();
+                        new GrowthTables(stored, p, limits.initialPartitionCount())
+                                .layout()
+                                .count();
                 if (count == 0) {
                     throw new IOException("object partition " + p + " has not received its rows");
                 }

@@ -114,7 +114,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                         tables,
                         packs,
                         watermarks::limits,
-                        limits.objectPartitionCount());
+                        limits.initialPartitionCount());
         this.quorums = new QuorumWatch(tables, this);
         this.view = openView.apply(this);
         this.sweepPunctuator =

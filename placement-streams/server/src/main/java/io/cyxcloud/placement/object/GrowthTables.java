@@ -12,6 +12,7 @@ import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
+import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.object.core.JournalLease;
 import io.cyxcloud.placement.object.core.LayoutDecider;
 import io.cyxcloud.placement.row.ProposalsRow;
@@ -57,7 +58,7 @@ public final class GrowthTables {
 
     boolean owns(BucketId bucket, String key) {
         int count = layout.count();
-        return count == 1 || (count > 0 && RowOwners.of(bucket, key, count) == partition);
+        return count == 1 || (count > 0 && Partitions.of(bucket, key, count) == partition);
     }
 
     /** Journals the writes of the command at an offset that children need. Call it before them. */
@@ -97,7 +98,9 @@ public final class GrowthTables {
             return;
         }
         if (layout.phase() == GrowthPhase.COPYING && lease().hasEnded(offset)) {
-            next = LayoutDecider.abandon(layout, Math.max(next.generation(), layout.generation() + 1));
+            next =
+                    LayoutDecider.abandon(
+                            layout, Math.max(next.generation(), layout.generation() + 1));
         } else if (next.phase() == GrowthPhase.COPYING) {
             putLease(
                     new JournalLease(

@@ -1,13 +1,11 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.notification.ObjectNotification;
-import io.cyxcloud.events.object.GrowthStep;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.AdoptRows;
 import io.cyxcloud.events.object.ObjectCommand.AdvanceGrowth;
@@ -29,6 +27,7 @@ import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.placement.api.query.Rejection;
+import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.clock.core.PartitionClock;
 import io.cyxcloud.placement.clock.core.SenderTime;
@@ -120,7 +119,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.context = context;
         this.limits = limits;
         this.view = view;
-        this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
+        this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::initialPartitionCount);
         this.tables = new ObjectTables(context.rows());
         this.history = tables.versions().history();
         this.growth = view.growth();
@@ -159,7 +158,10 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         boolean isPaused = !growth.layout().phase().isWritable();
         return switch (sent) {
             case AdvanceGrowth step
-                    when isPaused && LayoutDecider.advance(growth.layout(), step, at.offset()) instanceof LayoutRow next && next.phase().isWritable() ->
+                    when isPaused
+                            && LayoutDecider.advance(growth.layout(), step, at.offset())
+                                    instanceof LayoutRow next
+                            && next.phase().isWritable() ->
                     new Change<>(
                             null, null, () -> open(step, at), List::of, () -> decide(step, at));
             case AdvanceGrowth step ->
@@ -442,14 +444,14 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
 
     /** The event topics do not grow, so that the events of a key stay in order. */
     private int eventPartition() {
-        return context.partition() % limits.objectPartitionCount();
+        return context.partition() % limits.initialPartitionCount();
     }
 
     /** Chunk partitions grow with object partitions, which the producer may not have noticed. */
     private int chunkPartitionCount() {
         int count = growth.layout().count();
         return Math.max(
-                limits.chunkPartitionCount(), count > limits.objectPartitionCount() ? count : 0);
+                limits.chunkPartitionCount(), count > limits.initialPartitionCount() ? count : 0);
     }
 
     private List<Output> trims(Decided decided, long backedUpMs) {

@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.placement.client.routing.Partitions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -27,13 +27,9 @@ final class RowOwners {
     static int of(Bytes row, int partitionCount) {
         ObjectName name = objectOf(row);
         if (name != null) {
-            return of(name.bucket(), name.key(), partitionCount);
+            return Partitions.of(name.bucket(), name.key(), partitionCount);
         }
         return STAYING.indexOf(row.get()[0]) >= 0 ? LOCAL : ALL;
-    }
-
-    static int of(BucketId bucket, String key, int partitionCount) {
-        return RecordKeys.partition(RecordKeys.ofObject(bucket, key), partitionCount);
     }
 
     /** Returns the key that a row moves with, or null. */

@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
  *
  * @param garbage applies only until the log has settings. It must not come from the configuration,
  *     or a replay would depend on it
- * @param objectPartitionCount the number of object partitions that the cluster began with
+ * @param initialPartitionCount the number of object partitions that the cluster began with
  * @param chunkPartitions returns the current partition count of the placements, without blocking
  * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not
  *     block for long
@@ -21,7 +21,7 @@ import java.util.function.IntSupplier;
 public record FoldLimits(
         MembershipLimits membership,
         GarbageLimits garbage,
-        int objectPartitionCount,
+        int initialPartitionCount,
         IntSupplier chunkPartitions,
         IntConsumer sendIdleTick,
         EmittedOffsets emittedOffsets,
@@ -30,13 +30,13 @@ public record FoldLimits(
     public FoldLimits(
             MembershipLimits membership,
             GarbageLimits garbage,
-            int objectPartitionCount,
+            int initialPartitionCount,
             int chunkPartitionCount,
             IntConsumer sendIdleTick) {
         this(
                 membership,
                 garbage,
-                objectPartitionCount,
+                initialPartitionCount,
                 () -> chunkPartitionCount,
                 sendIdleTick,
                 EmittedOffsets.NONE,

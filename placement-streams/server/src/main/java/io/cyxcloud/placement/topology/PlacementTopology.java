@@ -115,7 +115,7 @@ public final class PlacementTopology {
                             served.openObjects(
                                     partition,
                                     rows,
-                                    limits.objectPartitionCount(),
+                                    limits.initialPartitionCount(),
                                     limits.garbage().horizonMs(),
                                     ObjectScan.ROWS_AS_OF_MAX));
             case CHUNKS ->

@@ -327,7 +327,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                             directory,
                             AggregateKind.OBJECTS,
                             new ServedPartitions(),
-                            limits(horizonMs, limits.objectPartitionCount(), _ -> {}),
+                            limits(horizonMs, limits.initialPartitionCount(), _ -> {}),
                             i,
                             List.of(commands.get(i)));
             task.drain();
@@ -479,7 +479,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         if (topic.equals(Topics.OBJECT_COMMANDS)) {
             return objects.size();
         }
-        return topic.equals(Topics.WITH_INITIAL_COUNT) ? limits.objectPartitionCount() : 1;
+        return topic.equals(Topics.WITH_INITIAL_COUNT) ? limits.initialPartitionCount() : 1;
     }
 
     @Override

@@ -5,8 +5,8 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
-import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.placement.client.routing.Partitions;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -47,7 +47,7 @@ public record Share(String parentRun, int index, int count) {
     }
 
     boolean has(BucketId bucket, String key) {
-        return RecordKeys.partition(RecordKeys.ofObject(bucket, key), count) == index;
+        return Partitions.of(bucket, key, count) == index;
     }
 
     /** Returns a new job. It uses its parent's target and credentials. */

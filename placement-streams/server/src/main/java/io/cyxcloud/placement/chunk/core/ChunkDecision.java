@@ -44,4 +44,12 @@ public record ChunkDecision(
     public static ChunkDecision of(ChunkId chunk, @Nullable ChunkRow row, List<ChunkEvent> events) {
         return new ChunkDecision(chunk, row, null, events, List.of(), List.of(), null);
     }
+
+    static ChunkDecision ofStream(ChunkId chunk, StreamChange stream) {
+        return new ChunkDecision(chunk, null, stream, List.of(), List.of(), List.of(), null);
+    }
+
+    ChunkDecision deleting(List<ShardHolder> copies) {
+        return new ChunkDecision(chunk, row, stream, events, surplus, copies, before);
+    }
 }

@@ -147,14 +147,11 @@ public record GarbageDecider(
             ChunkId id = new ChunkId(stream, chunk.index());
             boolean isFirstPass = !chunk.row().released();
             decisions.add(
-                    new ChunkDecision(
-                            id,
-                            isFirstPass ? ChunkFold.release(chunk.row()) : null,
-                            null,
-                            isFirstPass ? List.of(new ChunkReleased(id)) : List.of(),
-                            List.of(),
-                            chunk.row().holders(),
-                            null));
+                    ChunkDecision.of(
+                                    id,
+                                    isFirstPass ? ChunkFold.release(chunk.row()) : null,
+                                    isFirstPass ? List.of(new ChunkReleased(id)) : List.of())
+                            .deleting(chunk.row().holders()));
         }
         int cost = Math.max(1, chunks.size());
         if (chunks.size() == countMax) {

@@ -54,9 +54,7 @@ public final class GenerationDecider {
             after = deleteFrom(after, deleteMs(event), limits);
         }
         var change = new StreamChange(before, StreamFold.withNextDueTime(after, limits));
-        decisions.add(
-                new ChunkDecision(
-                        event.chunk(), null, change, List.of(), List.of(), List.of(), null));
+        decisions.add(ChunkDecision.ofStream(event.chunk(), change));
         return decisions;
     }
 
@@ -85,8 +83,7 @@ public final class GenerationDecider {
             ChunkId id = new ChunkId(stream, chunk.index());
             if (old.isObsolete(id.generation())) {
                 decisions.add(
-                        new ChunkDecision(
-                                id, null, null, List.of(), List.of(), chunk.row().holders(), null));
+                        ChunkDecision.of(id, null, List.of()).deleting(chunk.row().holders()));
             }
         }
         int roundCount = old.deleteRoundCount();
