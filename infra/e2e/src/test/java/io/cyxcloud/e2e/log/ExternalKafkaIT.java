@@ -50,6 +50,7 @@ class ExternalKafkaIT {
                 second.createBucket();
                 SIZES.forEach(first::put);
                 second.put("other", 100);
+                planned.run(0, "topics", "grow", "8", "--yes");
                 planned.run(0, "log", "checkpoint", "--truncate");
                 assertThat(second.keys()).containsExactly("other");
             }
