@@ -64,6 +64,12 @@ class TopicPrefixIT {
                 cluster.run(0, "log", "checkpoint");
 
                 destroyTheMasterKeyVersion(cluster, bucket);
+                cluster.run(0, "topics", "grow", "8", "--yes");
+                for (int i = 0; i < 16; i++) { // Half of their streams are in new partitions.
+                    String name = "grown-" + i;
+                    bucket.put(name, 100_000);
+                    assertThat(bucket.get(name)).isEqualTo(content(name, 100_000));
+                }
 
                 SIZES.forEach((name, size) ->
                         assertThat(bucket.get(name)).isEqualTo(content(name, size)));
