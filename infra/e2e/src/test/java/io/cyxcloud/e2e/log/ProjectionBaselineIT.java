@@ -8,6 +8,7 @@ import io.cyxcloud.backup.archive.ArchiveWriter;
 import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
+import io.cyxcloud.backup.growth.GrowingTopics;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
@@ -102,7 +103,24 @@ class ProjectionBaselineIT {
             Projection.reset(config);
             assertProjects("3 4 5", 1);
             assertPausesUntilReconciled();
+            assertFollowsNewPartitions();
         }
+    }
+
+    private void assertFollowsNewPartitions() throws Exception {
+        StreamId stream = StreamId.pinned(new UUID(2, 7), 8);
+        var stored =
+                new ShardStored(new ShardId(new ChunkId(stream, 0), 6), DISK, 1, Bytes.EMPTY, 1);
+        List<String> failures = new CopyOnWriteArrayList<>();
+        try (Projection projection = Projection.start(config, kafka, failures::add);
+                Admin admin = Admin.create(kafka.with(Map.of()))) {
+            await().atMost(WAIT_MAX).until(() -> projection.lagRecords().isPresent());
+            GrowingTopics.growTo(admin, 8);
+            await().atMost(WAIT_MAX).until(() -> log.partitionCount(Topics.SHARD_EVENTS) == 8);
+            log.append(Topics.SHARD_EVENTS, RecordKeys.ofStream(stream), stored).join();
+            await().atMost(WAIT_MAX).untilAsserted(() -> assertTables("3 4 5 6", 1));
+        }
+        assertThat(failures).isEmpty();
     }
 
     private void assertPausesUntilReconciled() {
@@ -165,6 +183,10 @@ class ProjectionBaselineIT {
                     .until(() -> !failures.isEmpty() || projection.lagRecords().orElse(1) == 0);
         }
         assertThat(failures).isEmpty();
+        assertTables(shards, repairCount);
+    }
+
+    private void assertTables(String shards, int repairCount) throws SQLException {
         try (Connection database = DriverManager.getConnection(config.jdbcUrl());
                 Statement statement = database.createStatement();
                 ResultSet row =
