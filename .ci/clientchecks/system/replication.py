@@ -4,7 +4,7 @@ import os
 import random
 import time
 
-from clientchecks.harness import CYXCLOUD, check, require, require_equal, run
+from clientchecks.harness import CYXCLOUD, LONG, check, require, require_equal, run
 from clientchecks.system.stores import Store, eventually, repeating
 
 KEYS = ["a", "b/c", "d e+ü"]
@@ -138,6 +138,8 @@ class Replication:
             self.standby.kill()
             first_missing = len(self.acknowledged) + 1
             self.await_writes()
+            if LONG:  # Both queues have versions, which must move with their keys.
+                run(CYXCLOUD, "topics", "grow", "4", "--yes", "--data", self.primary.directory)
             points = recovery_points(self.primary)
             require(all(0 < points[name] <= at for at, name, _ in self.acknowledged[first_missing:]), f"{points}")
             self.minio.start()
