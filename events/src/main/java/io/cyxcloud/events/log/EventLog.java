@@ -82,12 +82,12 @@ public final class EventLog implements AutoCloseable {
 
     private final KafkaProducer<byte[], byte[]> producer;
     private final @Nullable GroupCommit groupCommit;
-    private final RecordTimes times;
+    private final KafkaAccess kafka;
     private final AppendProgress progress = new AppendProgress();
     private final Map<Topic<?>, AvroCodec<?>> codecs = new ConcurrentHashMap<>();
 
     public EventLog(KafkaAccess kafka, String clientId, Limits limits) {
-        this.times = new RecordTimes(kafka);
+        this.kafka = kafka;
         Properties properties =
                 kafka.with(
                         Map.of(
@@ -205,6 +205,15 @@ public final class EventLog implements AutoCloseable {
         }
     }
 
+    /** Like {@link #partitionCount}, but asks a broker over a new connection. */
+    public int fetchPartitionCount(Topic<?> topic) {
+        try (var reader = kafka.withShortTimeout().reader(Map.of())) {
+            return reader.partitionsFor(topic.name(), Limits.BACKGROUND.blockMax()).size();
+        } catch (org.apache.kafka.common.KafkaException e) {
+            throw unavailable(topic, e);
+        }
+    }
+
     /**
      * Returns how long appends have been waiting without any acknowledgement. It is always zero
      * with {@link Limits#awaited}, whose callers see their own timeouts.
@@ -215,7 +224,7 @@ public final class EventLog implements AutoCloseable {
 
     /** Returns a lookup for record timestamps on the same brokers. */
     public RecordTimes times() {
-        return times;
+        return new RecordTimes(kafka);
     }
 
     /** Waits up to five seconds for pending appends, then closes the producer. */

@@ -5,6 +5,7 @@ import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -15,17 +16,22 @@ public final class EventLogShardSink implements ShardEventSink {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogShardSink.class);
 
     private final EventLog log;
+    private final MissingPartitions partitions;
     private final AtomicBoolean hasSkipped = new AtomicBoolean();
 
     public EventLogShardSink(EventLog log) {
         this.log = log;
+        this.partitions =
+                new MissingPartitions(
+                        () -> log.fetchPartitionCount(Topics.SHARD_EVENTS), InstantSource.system());
     }
 
     /** Skips a shard whose partition a restore has undone, because its append would never end. */
     @Override
     public CompletableFuture<?> publish(ShardEvent event) {
-        if (event.shard().chunk().stream().pinnedPartition()
-                < log.partitionCount(Topics.SHARD_EVENTS)) {
+        int partition = event.shard().chunk().stream().pinnedPartition();
+        if (partition < log.partitionCount(Topics.SHARD_EVENTS)
+                || !partitions.isMissing(partition, event.atMs())) {
             return publishNew(event);
         }
         if (!hasSkipped.getAndSet(true)) {
