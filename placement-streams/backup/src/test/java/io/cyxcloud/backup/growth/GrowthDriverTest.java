@@ -160,6 +160,23 @@ class GrowthDriverTest {
     }
 
     @Test
+    void theTargetCanRiseAfterAChildHasLeftTheCopy() throws Exception {
+        raiseTheTargetAfter(2, GrowthStep.CLEAR);
+    }
+
+    @Test
+    void theTargetCanRiseAfterAParentHasBegunALaterCopy() throws Exception {
+        raiseTheTargetAfter(1, GrowthStep.BEGIN);
+    }
+
+    private static void raiseTheTargetAfter(int partition, GrowthStep step) throws Exception {
+        var cluster = new Cluster(16);
+        cluster.send(0, new AdvanceGrowth(newId(), TARGET / 2, 0, GrowthStep.BEGIN));
+        cluster.send(partition, new AdvanceGrowth(newId(), TARGET / 2, 1, step));
+        cluster.finish();
+    }
+
+    @Test
     void lateCommandsOfAnAbandonedCopyChangeNothing() throws Exception {
         Cluster cluster = recoveredBeforeTheLastChild();
         var _ = cluster.endPause();

@@ -41,9 +41,15 @@ public record GrowthPlan(List<LayoutRow> layouts, long logGeneration) {
         return layouts.getFirst().count();
     }
 
-    /** Identifies the copy that unfinished children need. A recovery starts another. */
+    /**
+     * Identifies the copy that unfinished children need. A recovery starts another, and so does a
+     * higher target than a partition has prepared for.
+     */
     public long generation() {
-        return Math.max(storedGeneration(), logGeneration << Integer.SIZE);
+        return layouts.stream()
+                .filter(one -> one.canAbandon() && one.targetCount() < layouts.size())
+                .mapToLong(one -> one.generation() + 1)
+                .reduce(Math.max(storedGeneration(), logGeneration << Integer.SIZE), Math::max);
     }
 
     private long storedGeneration() {
