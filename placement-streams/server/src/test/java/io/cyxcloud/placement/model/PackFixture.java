@@ -419,7 +419,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
             } while (cursor.size() > 0);
         }
         if (beforeMs == Long.MAX_VALUE) {
-            assertThat(counts.backlog(MetadataTable.OBJECTS, OBJECT_PARTITIONS))
+            assertThat(counts.backlog(MetadataTable.OBJECTS, layout(0).count()))
                     .isEqualTo(versions.size());
         }
         return versions;
