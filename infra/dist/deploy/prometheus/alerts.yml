@@ -40,7 +40,7 @@ groups:
           summary: "The chunk counts have been incomplete for 30 minutes, and may omit unreadable data"
           runbook: >-
             `./cyxcloud verify` lists the data that is unreadable. The counts wait for the scan of a disk that failed or
-            returned, for a history trim, or for garbage collection, whose backlog `./cyxcloud status` shows.
+            returned, for a history trim, or for garbage collection after the metadata was rebuilt.
       - alert: CyxCloudUnavailable
         expr: max(cyxcloud_cluster_state) == 2
         for: 2m

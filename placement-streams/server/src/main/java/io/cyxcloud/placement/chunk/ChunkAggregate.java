@@ -37,7 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +72,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final OnDemandPunctuator quorumPunctuator;
     private final SweepPace pace = new SweepPace();
     private volatile long logMs;
-    private long postponedUntilMs;
 
     /**
      * Opens a partition.
@@ -155,11 +153,6 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     @Override
     public boolean isSwept() {
         return isDeletionHeld() || !(trims.isPending() || tables.hasDue(watermarks.timeMs()));
-    }
-
-    @Override
-    public boolean mayHavePostponed() {
-        return logMs < postponedUntilMs;
     }
 
     @Override
@@ -247,13 +240,10 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                         watermarks.sweepTimeMs(wallClockMs),
                         watermarks.timeMs(),
                         watermarks.isCurrent(wallClockMs));
-        LongConsumer postponed = dueMs -> postponedUntilMs = dueMs;
         for (int steps = pace.steps(dueCount()); steps > 0; steps--) {
             ChunkOutputs outputs = newOutputs();
             context.apply(
-                    change(
-                            () -> GarbageSweep.step(tables, decider, outputs, postponed),
-                            outputs::toList));
+                    change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
             context.apply(change(() -> copies.expire(decider.logMs()), List::of));
         }
         tables.dueCounter().advance(decider.logMs());

@@ -26,7 +26,7 @@ import java.util.Set;
  * <ul>
  *   <li>those that a disk's scan has yet to visit;
  *   <li>committed ones whose acknowledgements are on their way;
- *   <li>garbage, because a replay folds the deletions of shards before it releases them again.
+ *   <li>due and erased ones, because a replay folds the deletions of garbage before its release.
  * </ul>
  *
  * <p>If there are too many, the response says so, and omits the chunks that may only seem degraded.
@@ -80,11 +80,12 @@ final class ChunkCountQuery {
             tables.due(Math.max(1, logMs + aheadMs), budget).forEach(this::collect);
         }
         inFlight.forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
+        boolean mayHaveMoreGarbage = hasErased && collectErased();
 
         outdated.values().forEach(row -> tally.add(row, row.level(), -1));
         if (isRecounting && hasReturned) {
             var _ = tally.removeDegraded(_ -> true);
-        } else if (hasErased && mayHaveMoreGarbage()) {
+        } else if (mayHaveMoreGarbage) {
             isRecounting |= tally.removeDegraded(ChunkLevels::isErased);
         }
         ChunkLevels levels = new ChunkLevels(members);
@@ -93,13 +94,26 @@ final class ChunkCountQuery {
         return new ChunkCountsResponse(tally.counts(), isRecounting);
     }
 
-    private boolean mayHaveMoreGarbage() {
-        return status.isTrimming()
-                || (budget <= 0
-                        && (!status.isSwept()
-                                || status.mayHavePostponed()
-                                || outdated.entrySet().stream()
-                                        .anyMatch(one -> isDeleted(one.getKey(), one.getValue()))));
+    /**
+     * Has its own budget, so that no backlog hides a loss.
+     *
+     * @return whether the erased chunks that it has left out may be garbage
+     */
+    private boolean collectErased() {
+        for (boolean wasOwned : List.of(true, false)) {
+            tables.erased(wasOwned, CHUNKS_MAX / 2)
+                    .forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
+        }
+        if (status.isTrimming()) {
+            // The trim may have ended the history window of any stream without an owner.
+            outdated.entrySet()
+                    .removeIf(one ->
+                            ChunkLevels.isErased(one.getValue().level())
+                                    && !tables.isOwned(one.getKey()));
+            return true;
+        }
+        return outdated.entrySet().stream()
+                .anyMatch(one -> isDeleted(one.getKey(), one.getValue()));
     }
 
     private void collect(StreamId stream) {

@@ -35,7 +35,7 @@ final class ChunkDigestFilter implements DigestFilter {
             case 'c' -> chunk(row);
             case 't' -> stream(row);
             case 'C' -> CopyKeys.removedMs(key) == 0 ? row : null;
-            case 0, 'D', 'E', 'F', 'G', 'd', 'h', 'n', 'q', 'u', 'w', 'P', 'W' -> null;
+            case 0, 'D', 'E', 'F', 'G', 'd', 'e', 'h', 'n', 'q', 'u', 'w', 'P', 'W' -> null;
             default -> row;
         };
     }

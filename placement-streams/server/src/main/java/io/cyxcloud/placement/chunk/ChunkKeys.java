@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionId;
@@ -23,6 +24,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'W'                                             a scan for trimmed streams is pending; no value
  * 'c'  stream(16) index(4)                        chunk
  * 'd'  disk                                       sums of its stored shards, and of those to replace
+ * 'e'  owned(1) stream(16) index(4)               index of erased chunks; no value
  * 'f'  partition(4)                               watermark of an object partition
  * 'g'                                             down and draining disks
  * 'h'  escaped-disk stream(16)                    index of streams with a current, former or
@@ -57,6 +59,19 @@ final class ChunkKeys {
     /** Extracts the chunk index from a chunk key. */
     static int chunkIndex(Bytes row) {
         return ByteBuffer.wrap(row.get()).getInt(1 + UUID_BYTES);
+    }
+
+    static KeyBuilder erased(boolean wasOwned) {
+        return new KeyBuilder('e').number(wasOwned ? 1 : 0, 1);
+    }
+
+    static Bytes erased(boolean wasOwned, ChunkId chunk) {
+        return erased(wasOwned).uuid(chunk.stream().value()).number(chunk.index(), 4).key();
+    }
+
+    static ChunkId erasedChunk(Bytes row) {
+        ByteBuffer key = ByteBuffer.wrap(row.get()).position(2);
+        return new ChunkId(new StreamId(new UUID(key.getLong(), key.getLong())), key.getInt());
     }
 
     static Bytes due(long dueMs, StreamId stream) {

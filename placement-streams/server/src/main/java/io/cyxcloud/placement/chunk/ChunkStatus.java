@@ -29,9 +29,6 @@ public interface ChunkStatus {
      */
     boolean isTrimming();
 
-    /** Returns whether a replay may have postponed some garbage. Call it between commands. */
-    boolean mayHavePostponed();
-
     /** Returns the number of streams that garbage collection is behind. Thread-safe. */
     long dueCount();
 

@@ -124,7 +124,31 @@ final class ChunkTables implements ChunkState {
             rows.put(ChunkView.CHUNK, key(chunk), after);
         }
         counters().replace(chunk, before, after);
+        boolean wasErased = ChunkLevels.isErased(before.level());
+        if (!wasErased && ChunkLevels.isErased(after.level())) {
+            rows.mark(ChunkKeys.erased(isOwned(chunk), chunk));
+        } else if (wasErased && !ChunkLevels.isErased(after.level())) {
+            rows.drop(ChunkKeys.erased(true, chunk));
+            rows.drop(ChunkKeys.erased(false, chunk));
+        }
         onWrite.accept(chunk, after);
+    }
+
+    boolean isOwned(ChunkId chunk) {
+        StreamRow stream = stream(chunk.stream());
+        return stream != null && stream.isOwned();
+    }
+
+    /**
+     * Returns chunks that are {@link ChunkLevels#isErased}.
+     *
+     * @param wasOwned whether they had an owner when that happened, which keeps the likely losses
+     *     apart from a replay's garbage
+     */
+    List<ChunkId> erased(boolean wasOwned, int countMax) {
+        Bytes prefix = ChunkKeys.erased(wasOwned).key();
+        return rows.list(
+                prefix, StoreKeys.after(prefix), countMax, (key, _) -> ChunkKeys.erasedChunk(key));
     }
 
     /** Visits the committed chunks that are {@link ChunkLevels#isUnconfirmed}. */

@@ -9,14 +9,11 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
 import io.cyxcloud.placement.chunk.core.GarbageDecider;
-import io.cyxcloud.placement.chunk.core.StreamFold;
-import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,16 +34,8 @@ final class GarbageSweep {
 
     private GarbageSweep() {}
 
-    /**
-     * Runs one step on the task's thread. Does nothing while log time is unknown.
-     *
-     * @param postponed receives the new due time of garbage that a replay must keep
-     */
-    static void step(
-            ChunkTables tables,
-            GarbageDecider decider,
-            ChunkOutputs outputs,
-            LongConsumer postponed) {
+    /** Runs one step on the task's thread. Does nothing while log time is unknown. */
+    static void step(ChunkTables tables, GarbageDecider decider, ChunkOutputs outputs) {
         if (decider.logMs() <= 0) {
             return;
         }
@@ -60,14 +49,7 @@ final class GarbageSweep {
             }
             GarbageDecider.StreamDecision decision = decider.decide(tables, stream, row, budget);
             long droppedBefore = tables.droppedCount();
-            StreamRow next = decision.row();
-            tables.replace(stream, row, next);
-            if (!decider.leasesAreFinal()
-                    && next != null
-                    && next.phase() == StreamPhase.KEPT
-                    && StreamFold.isGarbage(next, decider.logMs(), decider.limits())) {
-                postponed.accept(next.dueMs());
-            }
+            tables.replace(stream, row, decision.row());
             budget -=
                     decision.cost()
                             + (int) (tables.droppedCount() - droppedBefore) / ROWS_PER_CHUNK;

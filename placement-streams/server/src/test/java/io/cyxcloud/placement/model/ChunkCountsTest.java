@@ -11,6 +11,7 @@ import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -122,15 +123,15 @@ class ChunkCountsTest {
     @Test
     void deletionsThatAReplayFoldsBeforeTheirReleaseAreNoLosses(@TempDir Path directory) {
         PackFixture at = new PackFixture(directory);
-        for (int i = 0; i <= 2_100; i++) {
-            var chunk = new ChunkId(acknowledged(at, 6).streams().getFirst().stream(), 0);
-            erase(at, chunk.stream());
-            if (i > 0) {
-                at.placements.append(new StreamAbandoned(chunk.stream(), at.nowMs), at.nowMs);
-            }
+        for (int i = 0; i < 2_100; i++) {
+            StreamId stream = acknowledged(at, 6).streams().getFirst().stream();
+            erase(at, stream);
+            at.placements.append(new StreamAbandoned(stream, at.nowMs), at.nowMs);
         }
+        lose(at, "lost");
         at.chunks.drain();
-        assertThat(counts(at)).isEqualTo(new ChunkCountsResponse(List.of(), true));
+        assertThat(counts(at).recounting()).isTrue();
+        assertThat(lostCount(at)).isOne();
 
         at.advance(10);
         for (int step = 0; step < 11; step++) {
@@ -157,7 +158,38 @@ class ChunkCountsTest {
         at.chunks.punctuate(at.nowMs + PackFixture.HORIZON_MS);
 
         assertThat(counts(at).counts()).noneMatch(ChunkCount::isDegraded);
+        at.chunks.restart();
+        assertThat(counts(at).counts()).noneMatch(ChunkCount::isDegraded);
+        assertThat(counts(at).recounting()).isFalse();
+    }
+
+    @Test
+    void aTrimHidesNoLossAndCausesNone(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        lose(at, "lost");
+        lose(at, "trimmed");
+        at.delete("trimmed");
+        at.advance(40);
+        assertCounts(at, 3, 2);
+
+        at.broadcast(() -> new TrimHistory(at.command(), 0, "test"));
+        at.chunks.drain();
+        assertThat(lostCount(at)).isOne();
         assertThat(counts(at).recounting()).isTrue();
+        at.sweep();
+        assertCounts(at, 3, 1);
+        assertThat(at.chunks.rows("e")).hasSize(1);
+    }
+
+    @Test
+    void moreLossesThanAQueryEvaluatesAreAllCounted(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        for (int i = 0; i < 3_100; i++) {
+            erase(at, acknowledged(at, 6).streams().getFirst().stream());
+        }
+        at.sweep();
+
+        assertCounts(at, 3, 3_100);
     }
 
     @Test
@@ -275,5 +307,19 @@ class ChunkCountsTest {
                             new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),
                     at.nowMs);
         }
+    }
+
+    private static void lose(PackFixture at, String key) {
+        Streamed body = acknowledged(at, 6);
+        at.put(key, body, 0);
+        at.chunks.drain();
+        erase(at, body.streams().getFirst().stream());
+    }
+
+    private static long lostCount(PackFixture at) {
+        return counts(at).counts().stream()
+                .filter(one -> one.isDegraded() && one.lossesSurvived() < 0)
+                .mapToLong(ChunkCount::chunkCount)
+                .sum();
     }
 }
