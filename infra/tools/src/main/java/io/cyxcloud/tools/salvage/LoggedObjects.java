@@ -3,6 +3,7 @@ package io.cyxcloud.tools.salvage;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.RowCursor;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
@@ -184,13 +185,12 @@ final class LoggedObjects {
         opened.add(store::discard);
         for (StoreImage image : plan.stores()) {
             if (image.store().equals(kind.store()) && image.partition() == partition) {
-                plan.backup()
-                        .readRows(
-                                image,
-                                (key, value) -> {
-                                    store.put(Bytes.wrap(key), value);
-                                    rows.increment();
-                                });
+                // A merge would hold a file of every run in memory. The store needs no order.
+                RowCursor changes = plan.backup().rows(image.files());
+                for (var change = changes.next(); change != null; change = changes.next()) {
+                    store.put(Bytes.wrap(change.key()), change.value());
+                    rows.increment();
+                }
             }
         }
         ReplayedPartition fold = opened.add(new ReplayedPartition(table, partition, store, limits));

@@ -7,13 +7,18 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.core.BackupFile;
+import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
+import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.object.GrowthStep;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -35,9 +40,12 @@ import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
+import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +154,66 @@ class LoggedObjectsTest {
                                 step(0, 5, GrowthStep.SWITCH)));
         assertThat(read(store).hasFailed()).isFalse();
         assertThat(keys()).doesNotContain(moving);
+    }
+
+    /** The rows are no objects, so the read fails unless the second run deletes them. */
+    @Test
+    void aCheckpointIsLoadedOneRunAtATime(@TempDir Path directory) throws IOException {
+        BackupStore store = twoSteps(directory);
+        LogBackup backup = new LogBackup(store, new LogId(0, "a"));
+        var image =
+                new StoreImage(
+                        AggregateKind.OBJECTS.store(),
+                        0,
+                        0,
+                        List.of(run(backup, CIPHERTEXT), run(backup, null)),
+                        List.of(),
+                        StoreImage.Sample.EMPTY);
+        var ends = backup.steps().read(2).manifest().endOffsets();
+        var _ =
+                backup.add(
+                        new CheckpointManifest(
+                                StepManifest.FORMAT,
+                                2,
+                                1,
+                                0,
+                                1,
+                                2,
+                                List.of(image),
+                                ends,
+                                ends,
+                                List.of(),
+                                Map.of()));
+        List<String> names = new ArrayList<>();
+        BackupStore observed =
+                (BackupStore)
+                        Proxy.newProxyInstance(
+                                BackupStore.class.getClassLoader(),
+                                new Class<?>[] {BackupStore.class},
+                                (proxy, method, arguments) -> {
+                                    if (method.getName().equals("find")) {
+                                        names.add(((String) arguments[0]).split("/", 3)[2]);
+                                    }
+                                    return method.isDefault()
+                                            ? InvocationHandler.invokeDefault(
+                                                    proxy, method, arguments)
+                                            : method.invoke(store, arguments);
+                                });
+
+        assertThat(read(observed).hasFailed()).as("%s", lines).isFalse();
+        assertThat(names)
+                .endsWith(image.files().stream().map(BackupFile::name).toArray(String[]::new));
+    }
+
+    private static StoreImage.Run run(LogBackup backup, @Nullable Bytes value) throws IOException {
+        List<BackupFile> files = new ArrayList<>();
+        for (byte key = 0; key < 2; key++) {
+            try (var file = new ContainerFile<>(LogBackup.ROWS)) {
+                file.add(new StateRow(Bytes.copyOf(new byte[] {'o', key}), value));
+                files.add(backup.add(2, file.finish(), 1));
+            }
+        }
+        return new StoreImage.Run(0, files);
     }
 
     private static LoggedRecord step(int partition, int offset, GrowthStep step) {

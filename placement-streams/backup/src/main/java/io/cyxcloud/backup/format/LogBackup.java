@@ -233,7 +233,7 @@ public final class LogBackup {
         }
     }
 
-    /** Reads files of a run, and holds one of them in memory. Throws like {@link #content}. */
+    /** Reads files in turn, and holds one of them in memory. Throws like {@link #content}. */
     public RowCursor rows(List<BackupFile> run) {
         Iterator<BackupFile> rest = run.iterator();
         return new RowCursor() {

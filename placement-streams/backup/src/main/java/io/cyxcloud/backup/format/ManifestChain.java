@@ -11,10 +11,10 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -89,11 +89,12 @@ public final class ManifestChain {
     }
 
     /**
-     * Reads a step's records.
+     * Passes a step's records to the sink, after verifying its file. Decoded all at once, they
+     * would take several times its size.
      *
      * @throws OperatorException if its file is missing or damaged
      */
-    public List<LoggedRecord> records(StepManifest manifest) throws IOException {
+    public void readRecords(StepManifest manifest, Consumer<LoggedRecord> sink) throws IOException {
         byte[] content =
                 archive.find(manifest.file())
                         .orElseThrow(() ->
@@ -102,9 +103,7 @@ public final class ManifestChain {
             throw new OperatorException(
                     manifest.file() + " is damaged: its digest does not match the manifest");
         }
-        List<LoggedRecord> records = new ArrayList<>();
-        ContainerFile.read(content, CODEC, records::add);
-        return records;
+        ContainerFile.read(content, CODEC, sink);
     }
 
     /**

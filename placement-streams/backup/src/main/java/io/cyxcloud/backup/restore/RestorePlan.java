@@ -86,7 +86,7 @@ public record RestorePlan(
         ManifestChain chain = backup.steps();
         for (StepManifest step : steps) {
             if (step.recordCount() > 0) {
-                chain.records(step).forEach(sink);
+                chain.readRecords(step, sink);
             }
         }
     }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +132,9 @@ public final class RestorePlanner {
                 ManifestChain.Link link = chain.read(n);
                 StepManifest step = link.manifest();
                 requireContinues(backup, step, offsets, digest);
-                if (chain.records(step).size() != step.recordCount()) {
+                LongAdder count = new LongAdder();
+                chain.readRecords(step, _ -> count.increment());
+                if (count.sum() != step.recordCount()) {
                     throw new OperatorException(step.file() + " has a wrong number of records");
                 }
                 steps.add(step);

@@ -59,6 +59,7 @@ public record StoreImage(
                 Sample.EMPTY);
     }
 
+    /** Returns the files of all runs, oldest run first. */
     public List<BackupFile> files() {
         return runs.stream().flatMap(run -> run.files().stream()).toList();
     }
