@@ -123,8 +123,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                         HealthVerdict.HEALTHY);
     }
 
-    private record Count(
-            List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
+    record Count(List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
         /** A disk may have gone down since the count began. */
         boolean isBehind(ClusterMap now) {
             return recounting

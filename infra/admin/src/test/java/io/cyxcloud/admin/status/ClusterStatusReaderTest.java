@@ -1,0 +1,35 @@
+package io.cyxcloud.admin.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterStatusReaderTest {
+    @ParameterizedTest
+    @CsvSource({
+        "HEALTHY,FAILED,false,true",
+        "DRAINING,OFFLINE,false,true",
+        "HEALTHY,HEALTHY,true,true",
+        "HEALTHY,SUSPECTED,false,false",
+        "FAILED,OFFLINE,false,false"
+    })
+    void aCountIsBehindIfADiskHasLeftSince(
+            DiskHealth counted, DiskHealth now, boolean isRecounting, boolean isBehind) {
+        var count = new ClusterStatusReader.Count(List.of(), isRecounting, 0, map(counted));
+        assertThat(count.isBehind(map(now))).isEqualTo(isBehind);
+    }
+
+    private static ClusterMap map(DiskHealth health) {
+        var location = new DiskLocation("dc", "r");
+        var disk = new DiskInfo(new DiskId("d"), location, new DiskEndpoint("h", 1), 1, health);
+        return new ClusterMap(1, List.of(disk));
+    }
+}
