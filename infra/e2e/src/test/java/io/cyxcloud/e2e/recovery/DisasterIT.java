@@ -32,7 +32,6 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -102,7 +101,13 @@ class DisasterIT {
         assertThat(recover(0, disks, "--from=" + export, "--yes", "--accept-loss"))
                 .contains("a checkpoint and", "of log 000000-");
         Map<String, byte[]> contents;
-        try (MachineCluster cluster = start(scratch);
+        // No command forces a backup step without a checkpoint, which must precede the growth.
+        try (MachineCluster cluster =
+                        MachineCluster.start(
+                                scratch.resolve("data"),
+                                4,
+                                "log.checkpoints=true",
+                                "log.backupEvery=5s");
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             assertThat(IntegrityView.read(cluster.kafka()))
                     .isEqualTo(new IntegrityState(2, false, null));
@@ -180,12 +185,10 @@ class DisasterIT {
             var _ = Commands.output("topics", "grow", "4", "--yes", cluster.option());
             assertThat(objects.keys()).hasSize(OBJECTS);
             objects.put("new", 2 << 20);
-            // The export also names backup files that the later logs have deleted.
-            String ofBackup = " " + Long.toHexString(SystemBucket.STREAM_PREFIX);
             assertThat(new VerifyRunner(cluster).differences())
-                    .filteredOn(one -> !one.contains(ofBackup))
-                    .isNotEmpty()
-                    .allMatch(one -> one.startsWith("shard-uncounted"));
+                    .anyMatch(one -> one.startsWith("shard-uncounted"));
+            // The export names backup files that the later logs have deleted or rewrapped.
+            awaitOnlyUncountedShards(cluster);
         }
     }
 
@@ -345,8 +348,7 @@ class DisasterIT {
     }
 
     private static MachineCluster start(Path scratch) throws Exception {
-        return MachineCluster.start(
-                scratch.resolve("data"), 4, "log.checkpoints=true", "log.backupEvery=5s");
+        return MachineCluster.start(scratch.resolve("data"), 4, "log.checkpoints=true");
     }
 
     private static void loseLog(List<Disk> disks) throws IOException {

@@ -131,6 +131,7 @@ final class CheckpointCycle {
             LOG.debug("A checkpoint is due: {}", reason.get());
             var _ = write(false);
         }
+        truncation.restoreRewritten(progress);
         maintainArchive();
         var _ = removeObsolete(false, false);
         truncation.sweep(verified.kept().orElse(null));

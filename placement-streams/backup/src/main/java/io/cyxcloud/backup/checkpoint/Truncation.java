@@ -43,6 +43,7 @@ final class Truncation {
     private long nextSweepNs;
     private boolean hasOrphans;
     private boolean hasDeletedUnreadable;
+    private boolean hasRestored;
 
     Truncation(
             CheckpointContext context,
@@ -153,6 +154,29 @@ final class Truncation {
         } catch (IOException e) {
             LOG.info("The files of earlier logs cannot be checked yet: {}", e.getMessage());
             return false;
+        }
+    }
+
+    /**
+     * Restores the files that a lost log has rewrapped or re-encoded, once per term. This log knows
+     * only their deleted streams.
+     */
+    void restoreRewritten(Progress progress) throws InterruptedException {
+        if (log.generation() == 0 || hasRestored) {
+            return;
+        }
+        requireSameLog();
+        try {
+            for (String name : context.files().uncommitted()) {
+                // Another write of this log's step may be a former leader's, with other records.
+                if (!name.startsWith("logs/" + log + "/") && context.files().restore(name)) {
+                    LOG.info("Restored {} from the copy that a lost log wrote", name);
+                }
+                progress.proceed();
+            }
+            hasRestored = true;
+        } catch (IOException e) {
+            LOG.info("The files that a lost log rewrote cannot be checked yet: {}", e.getMessage());
         }
     }
 

@@ -180,18 +180,50 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                 "rewrite " + name,
                 () -> {
                     Content old = read(name).orElse(null);
-                    if (old == null) {
-                        return false;
-                    }
-                    ObjectRow row = old.row();
-                    if (!write(
-                            name, old.bytes(), new WriteCondition.IfEtag(row.version().etag()))) {
-                        return false;
-                    }
-                    // After a crash here, the old version expires with the history window.
-                    var _ = purge(name, new ExactVersion(row.sequence(), row.id()));
-                    return true;
+                    return old != null && replace(name, old.row(), old.bytes());
                 });
+    }
+
+    /** Returns the names of the complete writes on the disks that belong to no file. */
+    public List<String> uncommitted() throws IOException {
+        return call("list uncommitted files", () -> diskFiles.exhaustive().list("", streams("")));
+    }
+
+    /**
+     * Stores a file again if its stream is gone and the disks have another write of its name. That
+     * is the state after a recovery has lost a {@link #rewrite}.
+     *
+     * @return whether it was stored
+     */
+    public boolean restore(String name) throws IOException {
+        return call(
+                "restore " + name,
+                () -> {
+                    ObjectRow row = row(name).orElse(null);
+                    if (row == null || diskFiles.content(manifest(row)).isPresent()) {
+                        return false;
+                    }
+                    RangeListing listing = diskFiles.listing(FileStreamIds.ofName(name));
+                    for (DiskFiles.Write other : diskFiles.writes(listing).complete()) {
+                        Optional<byte[]> content = diskFiles.content(other.manifest());
+                        if (other.name().equals(name)
+                                && content.isPresent()
+                                && replace(name, row, content.get())) {
+                            orphans.delete(List.of(other.shards()));
+                            return true;
+                        }
+                    }
+                    return false;
+                });
+    }
+
+    private boolean replace(String name, ObjectRow row, byte[] content) throws IOException {
+        if (!write(name, content, new WriteCondition.IfEtag(row.version().etag()))) {
+            return false;
+        }
+        // After a crash here, the old version expires with the history window.
+        var _ = purge(name, new ExactVersion(row.sequence(), row.id()));
+        return true;
     }
 
     /**

@@ -103,7 +103,12 @@ public final class DiskFiles implements BackupStore {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        RangeListing listing = listing(FileStreamIds.ofPrefix(prefix));
+        return list(prefix, Set.of());
+    }
+
+    /** Lists the files as if some streams did not exist. */
+    List<String> list(String prefix, Set<StreamId> omitted) throws IOException {
+        RangeListing listing = listing(FileStreamIds.ofPrefix(prefix), omitted);
         if (exhaustive) {
             listing.requireCoverage();
         } else {

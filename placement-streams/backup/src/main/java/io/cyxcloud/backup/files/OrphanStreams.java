@@ -133,7 +133,7 @@ final class OrphanStreams {
      * They are needed for released streams too: a purge counts on the shards being gone when this
      * returns.
      */
-    private void delete(List<StreamShards> streams) throws IOException {
+    void delete(List<StreamShards> streams) throws IOException {
         try {
             for (StreamShards stream : streams) {
                 var _ = log.append(new StreamAbandoned(stream.stream(), clock.millis())).get();
