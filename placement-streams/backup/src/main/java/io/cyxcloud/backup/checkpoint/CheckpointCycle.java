@@ -131,7 +131,6 @@ final class CheckpointCycle {
             LOG.debug("A checkpoint is due: {}", reason.get());
             var _ = write(false);
         }
-        truncation.restoreRewritten(progress);
         maintainArchive();
         var _ = removeObsolete(false, false);
         truncation.sweep(verified.kept().orElse(null));
@@ -359,7 +358,7 @@ final class CheckpointCycle {
                 changed = true;
             }
         }
-        if (System.nanoTime() - nextExpireNs >= 0) {
+        if (truncation.restoreRewritten(progress) && System.nanoTime() - nextExpireNs >= 0) {
             // Scheduled first, so that a compaction that fails does not stop truncation.
             nextExpireNs =
                     System.nanoTime()

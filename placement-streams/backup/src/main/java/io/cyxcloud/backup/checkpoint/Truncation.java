@@ -160,10 +160,12 @@ final class Truncation {
     /**
      * Restores the files that a lost log has rewrapped or re-encoded, once per term. This log knows
      * only their deleted streams.
+     *
+     * @return false if some may remain, which the archive's expiry would take for lost
      */
-    void restoreRewritten(Progress progress) throws InterruptedException {
+    boolean restoreRewritten(Progress progress) throws InterruptedException {
         if (log.generation() == 0 || hasRestored) {
-            return;
+            return true;
         }
         requireSameLog();
         try {
@@ -178,6 +180,7 @@ final class Truncation {
         } catch (IOException e) {
             LOG.info("The files that a lost log rewrote cannot be checked yet: {}", e.getMessage());
         }
+        return hasRestored;
     }
 
     /**
