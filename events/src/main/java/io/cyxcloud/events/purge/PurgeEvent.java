@@ -45,4 +45,10 @@ public sealed interface PurgeEvent {
      * @param requestOffset it began after the requests up to this offset; -1 for none
      */
     record PurgeFinished(long requestOffset, long purgeCount) implements PurgeEvent {}
+
+    /** An operator lets the running pass delete the shards that are kept for a salvage. */
+    record LostWritesForgotten() implements PurgeEvent {}
+
+    /** The metadata of a recovered log has a record of every shard on the disks. */
+    record DisksSearched(String log) implements PurgeEvent {}
 }

@@ -1,7 +1,9 @@
 package io.cyxcloud.events.purge;
 
+import io.cyxcloud.events.purge.PurgeEvent.DisksSearched;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.LostWritesForgotten;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
@@ -18,14 +20,18 @@ import java.util.stream.Stream;
  * @param storeRequestOffset the latest {@link StorePurgeRequested}
  * @param waitingFor what the running purge waits for; empty if none is running
  * @param instances the metadata instances that have state on a disk, latest report last
+ * @param forgottenOffset the latest {@link LostWritesForgotten}
+ * @param searchedLog of the latest {@link DisksSearched}; empty if there is none
  */
 public record PurgeState(
         long requestOffset,
         long finishedOffset,
         long storeRequestOffset,
         String waitingFor,
-        List<InstanceReported> instances) {
-    public static final PurgeState INITIAL = new PurgeState(-1, -1, -1, "", List.of());
+        List<InstanceReported> instances,
+        long forgottenOffset,
+        String searchedLog) {
+    public static final PurgeState INITIAL = new PurgeState(-1, -1, -1, "", List.of(), -1, "");
 
     public PurgeState {
         instances = List.copyOf(instances);
@@ -35,23 +41,58 @@ public record PurgeState(
         return switch (event) {
             case PurgeRequested _ ->
                     new PurgeState(
-                            offset, finishedOffset, storeRequestOffset, waitingFor, instances);
+                            offset,
+                            finishedOffset,
+                            storeRequestOffset,
+                            waitingFor,
+                            instances,
+                            forgottenOffset,
+                            searchedLog);
             case PurgeWaiting waiting ->
                     new PurgeState(
                             requestOffset,
                             finishedOffset,
                             storeRequestOffset,
                             waiting.waitingFor(),
-                            instances);
+                            instances,
+                            forgottenOffset,
+                            searchedLog);
             case StorePurgeRequested _ ->
-                    new PurgeState(requestOffset, finishedOffset, offset, waitingFor, instances);
+                    new PurgeState(
+                            requestOffset,
+                            finishedOffset,
+                            offset,
+                            waitingFor,
+                            instances,
+                            forgottenOffset,
+                            searchedLog);
             case PurgeFinished finished ->
                     new PurgeState(
                             requestOffset,
                             Math.max(finishedOffset, finished.requestOffset()),
                             storeRequestOffset,
                             "",
-                            instances);
+                            instances,
+                            forgottenOffset,
+                            searchedLog);
+            case LostWritesForgotten _ ->
+                    new PurgeState(
+                            requestOffset,
+                            finishedOffset,
+                            storeRequestOffset,
+                            waitingFor,
+                            instances,
+                            offset,
+                            searchedLog);
+            case DisksSearched searched ->
+                    new PurgeState(
+                            requestOffset,
+                            finishedOffset,
+                            storeRequestOffset,
+                            waitingFor,
+                            instances,
+                            forgottenOffset,
+                            searched.log());
             case InstanceReported report -> reported(report);
             case InstanceForgotten forgotten ->
                     new PurgeState(
@@ -61,7 +102,9 @@ public record PurgeState(
                             waitingFor,
                             instances.stream()
                                     .filter(one -> !one.name().equals(forgotten.name()))
-                                    .toList());
+                                    .toList(),
+                            forgottenOffset,
+                            searchedLog);
         };
     }
 
@@ -94,6 +137,8 @@ public record PurgeState(
                                         .filter(one ->
                                                 !one.isSameAs(report.name(), report.directoryId())),
                                 Stream.of(report))
-                        .toList());
+                        .toList(),
+                forgottenOffset,
+                searchedLog);
     }
 }

@@ -6,6 +6,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,6 +14,12 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public interface DataPathLog {
+    /**
+     * A write fails unless its placement is in the log this soon after its shards were sent. Shards
+     * that stay unplaced for longer therefore belong to no write that can still succeed.
+     */
+    Duration PLACEMENT_DELAY_MAX = Duration.ofMinutes(5);
+
     CompletableFuture<?> append(PlacementEvent event);
 
     CompletableFuture<?> append(ShardEvent event);

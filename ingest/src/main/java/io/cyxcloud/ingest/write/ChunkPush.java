@@ -2,6 +2,7 @@ package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -10,6 +11,7 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.io.InterruptedIOException;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,6 +130,7 @@ final class ChunkPush {
      * @param chunkBytes the length of the chunk without padding
      */
     void finish(Stripe stripe, int chunkBytes, long leaseEndMs) throws InterruptedIOException {
+        long lateNs = System.nanoTime() + DataPathLog.PLACEMENT_DELAY_MAX.toNanos();
         send(stripe, true);
         List<DiskId> disks = new ArrayList<>(pushes.length);
         for (DiskInfo disk : target.disks()) {
@@ -144,7 +148,17 @@ final class ChunkPush {
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
-        var _ = parts.log().append(placement).whenComplete((_, e) -> onPlaced(e));
+        var _ =
+                parts.log()
+                        .append(placement)
+                        .whenComplete((_, e) -> onPlaced(e != null ? e : failureAfter(lateNs)));
+    }
+
+    private static @Nullable Throwable failureAfter(long lateNs) {
+        return System.nanoTime() - lateNs < 0
+                ? null
+                : new LogUnavailableException(
+                        "the placement reached the log too late", new TimeoutException());
     }
 
     /** Returns whether {@link #awaitQuorum} would not block. */

@@ -92,7 +92,7 @@ public final class PurgeApi {
                     "admin:ForgetInstance",
                     Instance.class,
                     None.class,
-                    "Stop waiting for a metadata instance whose data directory has been destroyed.");
+                    "Stop waiting for a metadata instance whose data directory has been destroyed. The name lost-writes deletes the shards of lost writes that a purge is waiting for.");
 
     private PurgeApi() {}
 }

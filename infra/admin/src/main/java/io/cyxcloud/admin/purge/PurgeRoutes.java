@@ -9,9 +9,11 @@ import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.backup.purge.core.InstanceNames;
 import io.cyxcloud.backup.purge.core.PendingPurges;
+import io.cyxcloud.backup.purge.core.RemnantReport;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceForgotten;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
+import io.cyxcloud.events.purge.PurgeEvent.LostWritesForgotten;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
@@ -246,6 +248,13 @@ public final class PurgeRoutes {
 
     private None forget(String name) throws IOException, InterruptedException {
         PurgeProgress purges = progress();
+        if (name.equals(RemnantReport.LOST_WRITES)) {
+            if (!purges.state().waitingFor().contains(RemnantReport.LOST_WRITES_ADVICE)) {
+                throw AdminException.notFound("no purge is waiting for lost writes");
+            }
+            purges.append(new LostWritesForgotten());
+            return None.VALUE;
+        }
         List<String> known =
                 purges.state().instances().stream().map(InstanceReported::name).sorted().toList();
         List<String> chosen =

@@ -4,6 +4,7 @@ import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.purge.CopyReport;
 import io.cyxcloud.admin.purge.PurgeApi;
+import io.cyxcloud.backup.purge.core.RemnantReport;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.runtime.json.EventJson;
@@ -44,7 +45,7 @@ public final class PurgesCommand implements Callable<Integer> {
             names = "--forget",
             paramLabel = "NAME",
             description =
-                    "Stop waiting for a machine or metadata instance that will not return. Destroy its disks first: they may hold purged objects.")
+                    "Stop waiting for a machine or metadata instance that will not return. Destroy its disks first: they may hold purged objects. The name lost-writes deletes the shards of lost writes that a purge is waiting for, so salvage them first.")
     private @Nullable String forgotten;
 
     @Option(names = "--json", description = "Print the list as a JSON object.")
@@ -61,9 +62,11 @@ public final class PurgesCommand implements Callable<Integer> {
                 var _ = client.call(PurgeApi.FORGET, new PurgeApi.Instance(forgotten));
                 Terminal.print(
                         spec,
-                        "purges no longer wait for "
-                                + forgotten
-                                + ", unless it is running or starts again");
+                        forgotten.equals(RemnantReport.LOST_WRITES)
+                                ? "the running purge will delete the shards of lost writes"
+                                : "purges no longer wait for "
+                                        + forgotten
+                                        + ", unless it is running or starts again");
             }
             if (now) {
                 var _ = client.call(PurgeApi.COMPLETE, None.VALUE);

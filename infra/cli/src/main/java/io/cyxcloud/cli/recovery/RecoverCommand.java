@@ -344,7 +344,7 @@ public final class RecoverCommand implements Callable<Integer> {
         Terminal.print(spec, json ? EventJson.render(result) : "Restored:\n" + result);
         progress(
                 "The shards of lost writes are deleted after 8 days. Until then,"
-                        + " 'cyxcloud salvage' can read them.");
+                        + " 'cyxcloud salvage' can read them, and purges wait for them.");
         return true;
     }
 

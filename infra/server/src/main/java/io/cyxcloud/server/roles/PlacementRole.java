@@ -110,7 +110,8 @@ final class PlacementRole {
                                 context::staleCopy));
         List<LeaderTask> tasks =
                 List.of(
-                        new PurgeTask(config, context, agent),
+                        new PurgeTask(
+                                config, context, parts.add(context.shardClient(config)), agent),
                         new FileReencodingTask(
                                 files, context.cluster()::map, config.repair().reencodeAfter()));
         parts.add(loop.start(tasks));

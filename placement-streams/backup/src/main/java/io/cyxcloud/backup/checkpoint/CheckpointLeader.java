@@ -168,6 +168,12 @@ public final class CheckpointLeader implements AutoCloseable {
         publish("");
     }
 
+    /** Returns the id of this term's log. Throws if that has lost records or was replaced. */
+    public LogId intactLog() throws InterruptedException {
+        truncation.requireSameLog();
+        return log;
+    }
+
     /** Sets the segment age and size of the truncated topics to their normal values. */
     public void applyTopicSettings() throws InterruptedException {
         topics.applySettings(context.schedule());

@@ -247,7 +247,7 @@ final class Truncation {
                 Math.clamp(context.schedule().intervalMs(), SWEEP_MS_MIN, SWEEP_MS_MAX));
     }
 
-    private void requireSameLog() throws InterruptedException {
+    void requireSameLog() throws InterruptedException {
         if (!identity.current().equals(log)) {
             throw new OperatorException("the log has started a new generation");
         }

@@ -1,7 +1,9 @@
 package io.cyxcloud.backup.purge;
 
 import io.cyxcloud.backup.checkpoint.CheckpointLeader;
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.purge.core.RemnantReport;
+import io.cyxcloud.events.purge.PurgeEvent.DisksSearched;
 import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
@@ -39,8 +41,15 @@ final class Purge implements AutoCloseable {
         STORES,
         /** The leader deletes the files of those writes. */
         LATE_FILES,
-        /** Disks delete the replaced backup files, and any pack that was written late. */
+        /**
+         * Disks delete the replaced backup files, any pack that was written late, and unplaced
+         * streams. Those can take days, so everything else is erased first.
+         */
         FILES,
+        /** After a recovery, the disks are searched for shards without a record. */
+        SEARCH,
+        /** Disks delete the shards that they reported during the search. */
+        REPORTED,
         /** The object partitions drop the completed purges. */
         COMPLETION,
         DONE
@@ -53,6 +62,7 @@ final class Purge implements AutoCloseable {
     private final Consumer<String> progress;
     private final long requestOffset;
     private final List<PurgesResponse> purges;
+    private final LostWrites lost;
     private final long beganNs = System.nanoTime();
     private Stage stage = Stage.HISTORY;
     private long purgeMs;
@@ -78,6 +88,12 @@ final class Purge implements AutoCloseable {
         this.progress = progress;
         this.requestOffset = requestOffset;
         this.purges = purges;
+        // Consent from before this pass may concern the writes that an earlier recovery lost.
+        this.lost =
+                new LostWrites(
+                        new LiveDisks(context),
+                        () -> state().forgottenOffset() > storeRequestOffset,
+                        System::nanoTime);
     }
 
     /**
@@ -101,6 +117,12 @@ final class Purge implements AutoCloseable {
                                 System.nanoTime() - beganNs < PackStore.HOLD_MAX.toNanos()
                                         ? Optional.of("packs that are still being written")
                                         : awaitShards(leader);
+                        case SEARCH ->
+                                needsSearch(leader)
+                                        ? lost.search(context.map().get())
+                                        : Optional.empty();
+                        case REPORTED ->
+                                needsSearch(leader) ? awaitReported(leader) : Optional.empty();
                         case COMPLETION -> complete();
                         case DONE -> Optional.empty();
                     };
@@ -135,14 +157,40 @@ final class Purge implements AutoCloseable {
 
     private Optional<String> awaitShards(CheckpointLeader leader)
             throws IOException, InterruptedException {
+        boolean isLate = stage != Stage.SHARDS;
+        // A recovery may have kept the placement of a long upload, and lost its commit.
+        long leaseMs =
+                isLate && needsSearch(leader)
+                        ? context.leaseMs()
+                        : Math.min(PackStore.LEASE_MS_MAX, context.leaseMs());
         if (remnants == null) {
-            remnants = new RemnantWait(context, purgeMs);
+            remnants = new RemnantWait(context, purgeMs, leaseMs, isLate ? lost : null);
         }
         Optional<String> waitingFor = remnants.poll(leader);
         if (waitingFor.isEmpty()) {
             remnants = null;
         }
         return waitingFor;
+    }
+
+    private boolean needsSearch(CheckpointLeader leader) throws InterruptedException {
+        LogId log = leader.intactLog();
+        return log.generation() > 0 && !log.toString().equals(state().searchedLog());
+    }
+
+    private Optional<String> awaitReported(CheckpointLeader leader)
+            throws IOException, InterruptedException {
+        Optional<String> waitingFor = awaitShards(leader);
+        if (waitingFor.isEmpty() && !lost.hasUnrecordedCopies()) {
+            var _ =
+                    PurgeContext.append(
+                            context.log(), new DisksSearched(leader.intactLog().toString()));
+        }
+        return waitingFor;
+    }
+
+    private PurgeState state() {
+        return Objects.requireNonNull(agent.state());
     }
 
     private Optional<String> replaceLog(CheckpointLeader leader)

@@ -10,13 +10,17 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.client.PurgeClient;
+import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 
@@ -24,13 +28,15 @@ import java.util.function.Supplier;
  * What a purge works with. It owns none of it. Methods block, and throw {@link
  * LogUnavailableException} or {@link io.cyxcloud.placement.api.MetadataUnavailableException}.
  *
- * @param leaseMs the longest lease of a pack
+ * @param leaseMs the longest lease of a write
  */
 record PurgeContext(
         KafkaAccess kafka,
         EventLog log,
         PurgeClient metadata,
         Supplier<ClusterMap> map,
+        ShardClient shards,
+        Function<DiskId, MetadataInventory.Source> records,
         long leaseMs) {
     private static final byte[] KEY = RecordKeys.ofText("purge");
 

@@ -5,13 +5,14 @@ import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
 import io.cyxcloud.events.purge.PurgeState;
-import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.wiring.MetadataShardSource;
+import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,10 +53,11 @@ public final class PurgeTask implements LeaderTask {
     private String published = "";
     private long publishedNs;
 
-    public PurgeTask(CyxConfig config, ProcessContext process, StorePurgeAgent agent) {
+    public PurgeTask(
+            CyxConfig config, ProcessContext process, ShardClient shards, StorePurgeAgent agent) {
         this(
                 config.history().purgeDeadline(),
-                () -> connect(config, process),
+                () -> connect(config, process, shards),
                 waiting -> {
                     var _ = PurgeContext.send(process.foregroundLog(), waiting);
                 },
@@ -174,7 +176,8 @@ public final class PurgeTask implements LeaderTask {
         return context;
     }
 
-    private static PurgeContext connect(CyxConfig config, ProcessContext process) {
+    private static PurgeContext connect(
+            CyxConfig config, ProcessContext process, ShardClient shards) {
         var own =
                 new QueryEndpoint(
                         config.machine().roleAddress(),
@@ -184,6 +187,8 @@ public final class PurgeTask implements LeaderTask {
                 process.foregroundLog(),
                 PurgeClient.connect(List.of(own), TlsSection.files(config.tls()), QUERY_DEADLINE),
                 () -> process.cluster().map(),
-                Math.min(PackStore.LEASE_MS_MAX, config.ingest().lease().toMillis()));
+                shards,
+                disk -> new MetadataShardSource(() -> process.metadata(config), disk),
+                config.ingest().lease().toMillis());
     }
 }

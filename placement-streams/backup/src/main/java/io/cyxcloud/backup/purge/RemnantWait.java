@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until the shards of all unreadable data are deleted. It scans each chunk partition once,
@@ -35,6 +36,8 @@ final class RemnantWait {
 
     private final PurgeContext context;
     private final long purgeMs;
+    private final long leaseMs;
+    private final @Nullable LostWrites lost;
     private final List<Long> barrier;
     private final int partitionCount;
     private final Map<StreamId, Remnant> remnants = new HashMap<>();
@@ -47,8 +50,13 @@ final class RemnantWait {
      * Begins the wait. It covers everything that the object partitions have released so far.
      *
      * @param purgeMs log time at which the purge began, Unix ms
+     * @param leaseMs the longest lease of the uncommitted writes to wait for
+     * @param lost null to skip unplaced streams
      */
-    RemnantWait(PurgeContext context, long purgeMs) throws InterruptedException {
+    RemnantWait(PurgeContext context, long purgeMs, long leaseMs, @Nullable LostWrites lost)
+            throws InterruptedException {
+        this.leaseMs = leaseMs;
+        this.lost = lost;
         this.context = context;
         this.purgeMs = purgeMs;
         this.barrier = context.advance();
@@ -58,8 +66,12 @@ final class RemnantWait {
     /** Returns what is still awaited, or empty when the wait is over. */
     Optional<String> poll(CheckpointLeader leader) throws IOException, InterruptedException {
         ClusterMap map = context.map().get();
+        long queriedNs = System.nanoTime();
         recheck(map);
         scan(map);
+        if (lost != null) {
+            lost.onRemnants(remnants.values(), queriedNs);
+        }
         if (remnants.values().stream().anyMatch(one -> one.kind() == RemnantKind.RETAINED)
                 && retainedPolls++ >= nextBackupPoll) {
             // Each backup restarts a scan in the chunk partitions, which must get time to finish.
@@ -126,14 +138,15 @@ final class RemnantWait {
 
     private void add(RemnantsResponse response, ClusterMap map) {
         for (Remnant remnant : response.remnants()) {
-            if (RemnantReport.isAwaited(remnant, map)) {
+            if (RemnantReport.isAwaited(remnant, map)
+                    && (lost != null || remnant.kind() != RemnantKind.UNPLACED)) {
                 remnants.put(remnant.stream(), remnant);
             }
         }
     }
 
     private RemnantsResponse query(int number, List<StreamId> streams, Bytes after) {
-        long leaseEndMs = purgeMs + PackStore.HOLD_MAX.toMillis() + context.leaseMs();
+        long leaseEndMs = purgeMs + PackStore.HOLD_MAX.toMillis() + leaseMs;
         return context.metadata()
                 .remnants(new FindRemnants(number, purgeMs, leaseEndMs, streams, after));
     }

@@ -210,6 +210,9 @@ public final class StorePurgeAgent implements AutoCloseable {
                     append(other);
                 }
             }
+            if (!current.searchedLog().isEmpty()) {
+                append(new PurgeEvent.DisksSearched(current.searchedLog()));
+            }
             append(own);
         }
 

@@ -20,7 +20,7 @@ class PurgeTaskTest {
                     throw new IllegalStateException("began");
                 };
         var task = new PurgeTask(Duration.ofDays(1), contexts, waits::add, null);
-        var requested = new PurgeState(0, -1, -1, "", List.of());
+        var requested = new PurgeState(0, -1, -1, "", List.of(), -1, "");
 
         task.advance(null, requested, true);
         assertThat(waits).containsExactly(new PurgeWaiting("the growth of the partition count"));

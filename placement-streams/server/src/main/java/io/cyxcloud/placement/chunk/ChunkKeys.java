@@ -16,7 +16,7 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <pre>
  * 'C', 'E', 'F', 'G'                              copies; see {@link CopyKeys}
- * 'D'  stream(16)                                 index of streams that are being deleted, and of
+ * 'D'  stream(16)                                 index of released and unplaced streams, and of
  *                                                 packs with purged or uncommitted entries
  * 'M'  stream(16) removed(8) version(16)          member of a pack; removed is 0 while it exists
  * 'P'  reason(1) since(8) stream(16)              index of packs to compact; no value

@@ -4,6 +4,7 @@ import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
 import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.utils.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the streams of one chunk partition that a purge must wait for. Call it within an atomic
@@ -52,7 +54,9 @@ final class RemnantScan {
         }
         List<Remnant> found = new ArrayList<>();
         find.streams().forEach(stream -> examine(stream, found));
-        return new RemnantsResponse(found, StoreKeys.cursor(null), trimOffsets(rows));
+        List<StreamId> accounted =
+                find.streams().stream().filter(one -> RemnantRules.isAccounted(row(one))).toList();
+        return new RemnantsResponse(found, StoreKeys.cursor(null), trimOffsets(rows), accounted);
     }
 
     private RemnantsResponse scan(FindRemnants find) {
@@ -94,13 +98,20 @@ final class RemnantScan {
         return new RemnantsResponse(
                 found,
                 StoreKeys.cursor(keys.size() < FindRemnants.STREAMS_MAX ? null : keys.getLast()),
-                trimOffsets(rows));
+                trimOffsets(rows),
+                List.of());
+    }
+
+    private @Nullable StreamRow row(StreamId stream) {
+        return rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream));
     }
 
     private void examine(StreamId stream, List<Remnant> found) {
-        StreamRow row = rows.find(ChunkTables.STREAM, ChunkKeys.stream(stream));
+        StreamRow row = row(stream);
         RemnantKind kind = row == null ? null : rules.classify(row, watermarkMs);
-        if (row == null || kind == null) {
+        if (row == null
+                || kind == null
+                || (kind == RemnantKind.UNPLACED && !hasObjectData(stream))) {
             return;
         }
         List<DiskId> disks = kind == RemnantKind.DELETING ? holders(stream, row) : List.of();
@@ -109,9 +120,25 @@ final class RemnantScan {
                     new Remnant(
                             stream,
                             kind,
-                            kind == RemnantKind.LEASED ? row.leaseEndMs() : row.dueMs(),
+                            kind == RemnantKind.LEASED || kind == RemnantKind.UNPLACED
+                                    ? row.leaseEndMs()
+                                    : row.dueMs(),
                             disks));
         }
+    }
+
+    /** A report of a missing shard creates rows too. The leader finds backup files on the disks. */
+    private boolean hasObjectData(StreamId stream) {
+        boolean[] wasStored = {false};
+        Bytes prefix = ChunkKeys.chunks(stream);
+        rows.scan(
+                prefix,
+                StoreKeys.after(prefix),
+                (_, chunk) -> {
+                    wasStored[0] = ChunkView.CHUNK.decode(chunk).storedMax() > 0;
+                    return !wasStored[0];
+                });
+        return wasStored[0] && !SystemBucket.owns(stream);
     }
 
     /**

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
@@ -18,7 +20,10 @@ import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.Imported;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.CompactionReason;
@@ -35,6 +40,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +142,27 @@ final class PurgeTest {
         at.backUp();
         assertThat(at.remnants(purgeMs)).isEqualTo(Map.of(pack, RemnantKind.DELETING));
         assertThat(at.deleted).containsExactly(pack);
+    }
+
+    @Test
+    void aPurgeWaitsForTheShardsOfALostWrite() {
+        StreamId kept = at.putPack("kept");
+        StreamId lost = new StreamId(new UUID(9, 9));
+        var shard = new ShardId(new ChunkId(lost, 0), 0);
+        at.shardEvents.append(
+                new ShardStored(shard, new DiskId("n1"), 1, Bytes.copyOf(new byte[32]), at.nowMs),
+                at.nowMs);
+        for (int round = 0; round < 3; round++) {
+            assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(lost, RemnantKind.UNPLACED));
+            at.advance(20);
+        }
+        List<StreamId> streams = List.of(kept, lost, new StreamId(new UUID(8, 8)));
+        assertThat(at.purges.remnants(new FindRemnants(0, 0, 0, streams, Bytes.EMPTY)).accounted())
+                .containsExactly(kept);
+
+        at.placements.append(new StreamAbandoned(lost, at.nowMs), at.nowMs);
+        assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(lost, RemnantKind.DELETING));
+        assertThat(at.deleted).containsExactly(lost);
     }
 
     @Test

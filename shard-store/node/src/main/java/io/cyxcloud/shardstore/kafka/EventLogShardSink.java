@@ -36,7 +36,7 @@ public final class EventLogShardSink implements ShardEventSink {
         }
         if (!hasSkipped.getAndSet(true)) {
             LOG.warn(
-                    "the log was restored from before a growth, and lacks the partition of {}. Such shards are kept until 'cyxcloud topics grow' runs again",
+                    "the log was restored from before a growth, and lacks the partition of {}. Such shards are kept until 'cyxcloud topics grow' runs again, or a purge discards them",
                     event.shard());
         }
         return CompletableFuture.completedFuture(null);

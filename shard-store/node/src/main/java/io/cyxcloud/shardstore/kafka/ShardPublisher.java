@@ -372,8 +372,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     }
 
     private void publish(UnpublishedChanges.Entry entry) {
+        // A purge also deletes shards whose partition a restore has undone.
         var _ =
-                append(event(entry.change), true)
+                append(event(entry.change), entry.change instanceof StoredShard)
                         .whenComplete((done, failure) -> {
                             if (failure == null) {
                                 unpublished.markPublished(entry);

@@ -17,6 +17,14 @@ import java.util.stream.Collectors;
 
 /** Describes the streams and instances that a purge waits for. */
 public final class RemnantReport {
+    /** The name under which an operator gives up the shards that are kept for a salvage. */
+    public static final String LOST_WRITES = "lost-writes";
+
+    public static final String LOST_WRITES_ADVICE =
+            " (salvage what you need; 'cyxcloud purges --forget "
+                    + LOST_WRITES
+                    + "' then deletes them)";
+
     private static final int DISKS_SHOWN_MAX = 5;
 
     private RemnantReport() {}
@@ -42,16 +50,19 @@ public final class RemnantReport {
 
     private static String describe(RemnantKind kind, List<Remnant> remnants, ClusterMap map) {
         int count = remnants.size();
+        long untilMs = remnants.stream().mapToLong(Remnant::untilMs).max().orElseThrow();
         return switch (kind) {
             case LEASED ->
                     "the leases of uncommitted writes (%d) to end, by %s"
-                            .formatted(
-                                    count,
-                                    Instant.ofEpochMilli(
-                                            remnants.stream()
-                                                    .mapToLong(Remnant::untilMs)
-                                                    .max()
-                                                    .orElseThrow()));
+                            .formatted(count, Instant.ofEpochMilli(untilMs));
+            case UNPLACED ->
+                    untilMs == 0
+                            ? "the placements of writes (%d)".formatted(count)
+                            : "the shards of lost writes (%d) to expire, by %s%s"
+                                    .formatted(
+                                            count,
+                                            Instant.ofEpochMilli(untilMs),
+                                            LOST_WRITES_ADVICE);
             case SHARED -> "a worker to move the other objects out of packs (%d)".formatted(count);
             case RETAINED -> "the release of unused streams (%d)".formatted(count);
             case DELETING -> "shards to be deleted on " + disks(remnants, map);
@@ -99,8 +110,8 @@ public final class RemnantReport {
         return map.disk(disk).filter(info -> info.health().isResponsive()).isPresent();
     }
 
-    /** An empty map has not been read yet. */
-    private static boolean isRemoved(DiskId disk, ClusterMap map) {
+    /** Returns whether an operator has removed a disk. An empty map has not been read yet. */
+    public static boolean isRemoved(DiskId disk, ClusterMap map) {
         return map.disk(disk)
                 .map(info -> info.hasAdminState(AdminStateKind.REMOVED))
                 .orElse(!map.disks().isEmpty());

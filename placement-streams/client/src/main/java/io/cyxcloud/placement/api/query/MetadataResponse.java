@@ -301,11 +301,14 @@ public sealed interface MetadataResponse {
      * @param next cursor for the next page; empty on the last page
      * @param trimOffsets for each object partition, the offset of its last trim or purge command
      *     that was folded here, and with it all earlier releases; -1 or absent if there is none
+     * @param accounted the requested streams that are placed or committed, and not being deleted
      */
-    record RemnantsResponse(List<Remnant> remnants, Bytes next, List<Long> trimOffsets)
+    record RemnantsResponse(
+            List<Remnant> remnants, Bytes next, List<Long> trimOffsets, List<StreamId> accounted)
             implements MetadataResponse {
         public RemnantsResponse {
             remnants = List.copyOf(remnants);
+            accounted = List.copyOf(accounted);
             trimOffsets = List.copyOf(trimOffsets);
         }
     }

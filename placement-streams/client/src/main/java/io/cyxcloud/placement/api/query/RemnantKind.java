@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.api.query;
 
-/** Why a stream with unreadable bytes still exists, in the order that it passes these states. */
+/** Why a stream with unreadable bytes still exists. */
 public enum RemnantKind {
     /** It has uncommitted data whose lease has not ended. */
     LEASED,
@@ -9,5 +9,7 @@ public enum RemnantKind {
     /** Nothing needs it, and it waits for the backup or for garbage collection. */
     RETAINED,
     /** Some disks have not confirmed the deletion of its shards. */
-    DELETING
+    DELETING,
+    /** The log has neither its placement nor its commit. It is kept for a salvage. */
+    UNPLACED
 }

@@ -26,10 +26,20 @@ public record RemnantRules(long purgeMs, long expiredMs, long leaseEndMs) {
         }
         PackRow pack = row.pack();
         return switch (row.phase()) {
-            case KEPT -> pack != null && (pack.purgedMs() > 0 || pack.hasUnclaimed());
+            case KEPT ->
+                    pack == null
+                            ? !isAccounted(row) && row.leaseEndMs() > 0
+                            : pack.purgedMs() > 0 || pack.hasUnclaimed();
             case RELEASED -> true;
             case GONE -> false;
         };
+    }
+
+    /** Returns whether a stream is placed or committed, and not being deleted. */
+    public static boolean isAccounted(@Nullable StreamRow row) {
+        return row != null
+                && !StreamFold.isBeingDeleted(row)
+                && (row.placed() || !row.sources().isEmpty());
     }
 
     /**
@@ -42,6 +52,9 @@ public record RemnantRules(long purgeMs, long expiredMs, long leaseEndMs) {
             return row.phase() == StreamPhase.RELEASED && !row.isOwned()
                     ? RemnantKind.DELETING
                     : null;
+        }
+        if (!isAccounted(row)) {
+            return RemnantKind.UNPLACED;
         }
         boolean isUncommitted =
                 StreamFold.awaitsCommit(row)
