@@ -13,11 +13,22 @@ import java.util.stream.IntStream;
  * joins the neighbours with the longest common prefixes. Not thread-safe.
  */
 public final class KeyRanges {
-    private static final int RANGES_MAX = 128;
+    private static final int RANGES_MIN = 128;
+    private static final int RANGES_MAX = 32_768;
 
+    /** A delete adds three ranges. Scattered ones then touch most files before any are joined. */
+    private static final int RANGES_PER_FILE = 8;
+
+    private final int countMax;
     private final NavigableMap<String, String> lastByFirst = new TreeMap<>();
 
     public KeyRanges(List<KeyRange> ranges) {
+        this(ranges, 0);
+    }
+
+    /** Creates a set that is precise enough to choose among a number of files. */
+    public KeyRanges(List<KeyRange> ranges, long fileCount) {
+        countMax = Math.clamp(RANGES_PER_FILE * fileCount, RANGES_MIN, RANGES_MAX);
         ranges.forEach(this::add);
     }
 
@@ -31,7 +42,7 @@ public final class KeyRanges {
             last = last.compareTo(other.getValue()) > 0 ? last : other.getValue();
         }
         lastByFirst.put(first, last);
-        if (lastByFirst.size() > RANGES_MAX) {
+        if (lastByFirst.size() > countMax) {
             List<KeyRange> all = toList();
             IntStream.range(1, all.size())
                     .mapToObj(index ->
@@ -44,7 +55,7 @@ public final class KeyRanges {
                                     -Arrays.mismatch(
                                             gap.first().toCharArray(), gap.last().toCharArray())))
                     .sorted(Map.Entry.comparingByValue())
-                    .limit(RANGES_MAX / 2)
+                    .limit(countMax / 2)
                     .forEach(gap -> add(gap.getKey()));
         }
     }

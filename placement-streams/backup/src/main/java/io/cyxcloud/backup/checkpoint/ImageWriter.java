@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one store image from the previous one and the changes since. Blocking and not thread-safe.
  *
- * <p>The changes become a new run, and the earlier runs are shared. A level has at most 31 to 40
+ * <p>The changes become a new run, and the earlier runs are shared. A level has at most 31 to 42
  * runs: the next is merged with them. A row is thus written once in the first 31 checkpoints, twice
  * in the first 1,023, and three times in the first 32,767. All runs are merged if most of their
  * entries are dead, which the changes that caused this pay for.
@@ -66,7 +66,7 @@ final class ImageWriter implements AutoCloseable {
         this.checkpoint = checkpoint;
         this.progress = progress;
         this.sorted = new SortedChanges(tempDirectory, SORT_BYTES_MAX);
-        this.unerased = new KeyRanges(base.unerased());
+        this.unerased = new KeyRanges(base.unerased(), base.files().size());
         if (!base.runs().isEmpty()) {
             // Each run repeats the task's positions, so that no older run is read to find them.
             RowCursor newest = backup.rows(base.runs().getLast().files());
@@ -117,11 +117,16 @@ final class ImageWriter implements AutoCloseable {
         int level = 0;
         // The partitions grow alike, and would otherwise all merge in the same checkpoint.
         int runsMax = RUNS_PER_LEVEL + 3 * (base.partition() % 4);
+        // A purge waits for two erasures, which leave the merges to a later checkpoint.
+        int slack = mode == Mode.ERASE ? 2 : 0;
+        runsMax += slack;
         while (keptCount >= runsMax && runs.get(keptCount - runsMax).level() == level) {
-            keptCount -= runsMax;
+            while (keptCount > 0 && runs.get(keptCount - 1).level() == level) {
+                keptCount--;
+            }
             level++;
         }
-        if (keptCount > 0 && (mode == Mode.REWRITE || isMostlyDead())) {
+        if (keptCount > 0 && (mode == Mode.REWRITE || isMostlyDead(slack))) {
             keptCount = 0;
             level = runs.getFirst().level();
         }
@@ -190,9 +195,9 @@ final class ImageWriter implements AutoCloseable {
         return areBodies.and(keys -> !old.overlaps(keys));
     }
 
-    private boolean isMostlyDead() {
+    private boolean isMostlyDead(int slack) {
         return base.files().stream().mapToLong(BackupFile::entryCount).sum()
-                > ENTRIES_PER_ROW_MAX * base.sample().rowCount();
+                > (ENTRIES_PER_ROW_MAX + slack) * base.sample().rowCount();
     }
 
     /** Removes the superseded entries and the deletions of the unerased keys from the kept runs. */

@@ -259,6 +259,45 @@ class ImageWriterTest {
         assertThat(image.runs()).hasSize(ImageWriter.RUNS_PER_LEVEL + 1);
     }
 
+    @Test
+    void aPurgeLeavesADueMergeToTheNextCheckpoint() throws Exception {
+        for (int count = 0; count < ImageWriter.RUNS_PER_LEVEL + 2; count++) {
+            insert(600);
+            checkpoint(count < ImageWriter.RUNS_PER_LEVEL ? Mode.SHARE : Mode.ERASE);
+        }
+        assertThat(image.runs()).hasSize(ImageWriter.RUNS_PER_LEVEL + 2);
+        checkpoint(Mode.SHARE);
+        assertThat(image.runs()).hasSize(1);
+        assertMatchesModel();
+    }
+
+    @Test
+    void scatteredDeletesCauseReadsOfTheirOwnFilesOnly() throws Exception {
+        List<BackupFile> all = new ArrayList<>();
+        for (int index = 0; index < 1_000; index++) {
+            byte[] key = ByteBuffer.allocate(5).put((byte) 'o').putInt(index).array();
+            all.add(RunWriter.store(backup, 1, List.of(new Change(key, bytes(200))), true));
+        }
+        insert(1_000);
+        checkpoint(Mode.SHARE); // for a sample of as many rows
+        var base =
+                new StoreImage(
+                        "objects",
+                        0,
+                        0,
+                        List.of(new StoreImage.Run(0, all)),
+                        List.of(),
+                        image.sample());
+        try (var writer = new ImageWriter(backup, base, directory, 2, () -> {})) {
+            for (int index = 0; index < all.size(); index += 5) {
+                writer.put(all.get(index).keys().getFirst().floor(), null);
+            }
+            files.read.reset();
+            assertThat(writer.write(2, Mode.ERASE, _ -> {}).files()).hasSize(800);
+            assertThat(files.read.sum()).isLessThan(250 * all.getFirst().sizeBytes());
+        }
+    }
+
     private void checkpoint(Mode mode) throws Exception {
         verified.refresh(() -> {});
         try (var writer = new ImageWriter(backup, image, directory, ++number, () -> {})) {

@@ -63,6 +63,7 @@ final class DurableStore {
         this.unerased =
                 new UnerasedKeys(
                         start.store(), start.snapshot().map(Snapshot::unerased).orElse(List.of()));
+        unerased.resize(rows.tableFiles().size());
         this.store = new OpenStore(rows, position, unerased);
         this.publishedOffset = position.next();
         this.compaction =
@@ -141,6 +142,7 @@ final class DurableStore {
         long number = beginSnapshot();
         Compaction compacted = compaction;
         ChangelogPosition before = store.position();
+        unerased.resize(store.rows().tableFiles().size());
         List<KeyRange> ranges = unerased.all();
         Path target = directory.newSnapshot();
         String name = String.valueOf(target.getFileName());

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The keys of a store whose superseded rows are due for {@link Erasure}. Thread-safe. */
 final class UnerasedKeys {
     private final String store;
+    private int fileCount;
     private List<KeyRange> taken;
     private KeyRanges recent = new KeyRanges(List.of());
 
@@ -21,8 +22,14 @@ final class UnerasedKeys {
         Erasure.onWrite(store, key, value == null, recent::add);
     }
 
+    /** Adapts the precision to the store's number of table files. */
+    synchronized void resize(int count) {
+        fileCount = count;
+        recent = new KeyRanges(recent.toList(), count);
+    }
+
     synchronized List<KeyRange> all() {
-        KeyRanges all = new KeyRanges(taken);
+        KeyRanges all = new KeyRanges(taken, fileCount);
         recent.toList().forEach(all::add);
         return all.toList();
     }
@@ -30,7 +37,7 @@ final class UnerasedKeys {
     /** Returns all keys. They stay until {@link #onErased}. */
     synchronized List<KeyRange> take() {
         taken = all();
-        recent = new KeyRanges(List.of());
+        recent = new KeyRanges(List.of(), fileCount);
         return taken;
     }
 
