@@ -8,9 +8,9 @@ import io.cyxcloud.events.purge.PurgeEvent.PurgeFinished;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeRequested;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
 import io.cyxcloud.events.purge.PurgeEvent.StorePurgeRequested;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The fold of {@code cyx.purges}. Offsets are of that topic, and -1 means none. Immutable.
@@ -38,74 +38,26 @@ public record PurgeState(
     }
 
     public PurgeState apply(long offset, PurgeEvent event) {
-        return switch (event) {
-            case PurgeRequested _ ->
-                    new PurgeState(
-                            offset,
-                            finishedOffset,
-                            storeRequestOffset,
-                            waitingFor,
-                            instances,
-                            forgottenOffset,
-                            searchedLog);
-            case PurgeWaiting waiting ->
-                    new PurgeState(
-                            requestOffset,
-                            finishedOffset,
-                            storeRequestOffset,
-                            waiting.waitingFor(),
-                            instances,
-                            forgottenOffset,
-                            searchedLog);
-            case StorePurgeRequested _ ->
-                    new PurgeState(
-                            requestOffset,
-                            finishedOffset,
-                            offset,
-                            waitingFor,
-                            instances,
-                            forgottenOffset,
-                            searchedLog);
-            case PurgeFinished finished ->
-                    new PurgeState(
-                            requestOffset,
-                            Math.max(finishedOffset, finished.requestOffset()),
-                            storeRequestOffset,
-                            "",
-                            instances,
-                            forgottenOffset,
-                            searchedLog);
-            case LostWritesForgotten _ ->
-                    new PurgeState(
-                            requestOffset,
-                            finishedOffset,
-                            storeRequestOffset,
-                            waitingFor,
-                            instances,
-                            offset,
-                            searchedLog);
-            case DisksSearched searched ->
-                    new PurgeState(
-                            requestOffset,
-                            finishedOffset,
-                            storeRequestOffset,
-                            waitingFor,
-                            instances,
-                            forgottenOffset,
-                            searched.log());
-            case InstanceReported report -> reported(report);
-            case InstanceForgotten forgotten ->
-                    new PurgeState(
-                            requestOffset,
-                            finishedOffset,
-                            storeRequestOffset,
-                            waitingFor,
-                            instances.stream()
-                                    .filter(one -> !one.name().equals(forgotten.name()))
-                                    .toList(),
-                            forgottenOffset,
-                            searchedLog);
-        };
+        return new PurgeState(
+                event instanceof PurgeRequested ? offset : requestOffset,
+                event instanceof PurgeFinished finished
+                        ? Math.max(finishedOffset, finished.requestOffset())
+                        : finishedOffset,
+                switch (event) {
+                    case StorePurgeRequested _ -> offset;
+                    // The request may have left the topic while an instance still owes it.
+                    case InstanceReported report ->
+                            Math.max(storeRequestOffset, report.purgedOffset());
+                    default -> storeRequestOffset;
+                },
+                switch (event) {
+                    case PurgeWaiting waiting -> waiting.waitingFor();
+                    case PurgeFinished _ -> "";
+                    default -> waitingFor;
+                },
+                instancesAfter(event),
+                event instanceof LostWritesForgotten ? offset : forgottenOffset,
+                event instanceof DisksSearched searched ? searched.log() : searchedLog);
     }
 
     /** Returns whether an operator's request is still open. */
@@ -125,20 +77,14 @@ public record PurgeState(
      * A report replaces that of the same directory under another name, and that of a directory
      * which the instance no longer has.
      */
-    private PurgeState reported(InstanceReported report) {
-        // The request may have left the topic while an instance that was down still owes it.
-        return new PurgeState(
-                requestOffset,
-                finishedOffset,
-                Math.max(storeRequestOffset, report.purgedOffset()),
-                waitingFor,
-                Stream.concat(
-                                instances.stream()
-                                        .filter(one ->
-                                                !one.isSameAs(report.name(), report.directoryId())),
-                                Stream.of(report))
-                        .toList(),
-                forgottenOffset,
-                searchedLog);
+    private List<InstanceReported> instancesAfter(PurgeEvent event) {
+        List<InstanceReported> after = new ArrayList<>(instances);
+        if (event instanceof InstanceForgotten forgotten) {
+            after.removeIf(one -> one.name().equals(forgotten.name()));
+        } else if (event instanceof InstanceReported report) {
+            after.removeIf(one -> one.isSameAs(report.name(), report.directoryId()));
+            after.add(report);
+        }
+        return after;
     }
 }

@@ -16,9 +16,13 @@ import java.util.concurrent.CompletableFuture;
 public interface DataPathLog {
     /**
      * A write fails unless its placement is in the log this soon after its shards were sent. Shards
-     * that stay unplaced for longer therefore belong to no write that can still succeed.
+     * that stay unplaced for longer therefore belong to no write that can still succeed. It is the
+     * time after which an append fails anyway.
      */
-    Duration PLACEMENT_DELAY_MAX = Duration.ofMinutes(5);
+    Duration PLACEMENT_DELAY_MAX =
+            EventLog.Limits.LOW_LATENCY
+                    .deliveryMax()
+                    .plus(EventLog.Limits.LOW_LATENCY.blockMax().multipliedBy(2));
 
     CompletableFuture<?> append(PlacementEvent event);
 

@@ -58,6 +58,8 @@ final class ChunkPush {
     private final List<SentStripe> inFlight = new ArrayList<>();
     private @Nullable AlternateDisks alternates;
     private int stripeCount;
+    private long sentNs;
+    private long sentMs;
 
     /** The cells that the writer is waiting for every disk to consume; 0 if it is not waiting. */
     private int awaitedCount;
@@ -130,7 +132,6 @@ final class ChunkPush {
      * @param chunkBytes the length of the chunk without padding
      */
     void finish(Stripe stripe, int chunkBytes, long leaseEndMs) throws InterruptedIOException {
-        long lateNs = System.nanoTime() + DataPathLog.PLACEMENT_DELAY_MAX.toNanos();
         send(stripe, true);
         List<DiskId> disks = new ArrayList<>(pushes.length);
         for (DiskInfo disk : target.disks()) {
@@ -151,11 +152,16 @@ final class ChunkPush {
         var _ =
                 parts.log()
                         .append(placement)
-                        .whenComplete((_, e) -> onPlaced(e != null ? e : failureAfter(lateNs)));
+                        .whenComplete((_, e) -> onPlaced(e != null ? e : failureIfLate()));
     }
 
-    private static @Nullable Throwable failureAfter(long lateNs) {
-        return System.nanoTime() - lateNs < 0
+    /** Only the wall clock counts the time for which the machine was suspended. */
+    private synchronized @Nullable Throwable failureIfLate() {
+        long delayMs =
+                Math.max(
+                        (System.nanoTime() - sentNs) / 1_000_000,
+                        System.currentTimeMillis() - sentMs);
+        return delayMs < DataPathLog.PLACEMENT_DELAY_MAX.toMillis()
                 ? null
                 : new LogUnavailableException(
                         "the placement reached the log too late", new TimeoutException());
@@ -273,6 +279,8 @@ final class ChunkPush {
     private synchronized @Nullable ShardPush[] begin(SentStripe sent) {
         throwIfFailed();
         stripeCount++;
+        sentNs = System.nanoTime();
+        sentMs = System.currentTimeMillis();
         inFlight.add(sent);
         for (ShardPush push : pushes) {
             if (push != null) {

@@ -64,11 +64,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
@@ -76,7 +75,6 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /** Checks that a completed purge cannot be undone with all of the cluster's disks and its keys. */
 @Tag("faults")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 class PurgedDataIT {
     private static final String BUCKET = "people";
@@ -96,9 +94,14 @@ class PurgedDataIT {
     private ProcessContext context;
     private ShardClient shards;
 
-    @BeforeAll
+    @BeforeEach
     void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
+        open();
+        objects.createBucket();
+    }
+
+    private void open() throws Exception {
         cluster =
                 MachineCluster.start(
                         directory.resolve("data"),
@@ -107,13 +110,12 @@ class PurgedDataIT {
                         "ingest.packEvery=500ms");
         objects = new TestBucketClient(cluster, BUCKET, 4);
         s3 = objects.client();
-        objects.createBucket();
         config = cluster.configuration(PeerRole.OPERATOR).load();
         context = ProcessContext.connect(config, false, _ -> {});
         shards = context.shardClient(config);
     }
 
-    @AfterAll
+    @AfterEach
     void stop() throws IOException {
         shards.close();
         context.close();
@@ -177,6 +179,57 @@ class PurgedDataIT {
         assertNoToolRecoversThem(neighbours);
         assertAnExportCopiesOnlyNewFiles();
         assertAPurgeWaitsForAReplacedDisk();
+    }
+
+    @Test
+    @Tag("long")
+    void aPurgeWaitsForALostWriteUntilItIsForgotten() throws Exception {
+        int sizeBytes = 2 << 20;
+        Path export = directory.resolve("export");
+        objects.put("kept", sizeBytes);
+        cyxcloud("log", "checkpoint");
+        cyxcloud("log", "export", "--to", export.toString());
+        put("lost", sizeBytes).join();
+        addNeedles("lost", storedBody("lost"));
+        List<Disk> disks = cluster.disks();
+        stop();
+        List<String> recover =
+                new ArrayList<>(List.of("recover", "--from=" + export, "--yes", "--accept-loss"));
+        for (Disk disk : disks) {
+            DirectoryTree.delete(disk.log());
+            recover.add(disk.root().toString());
+        }
+        var _ = Commands.output(recover.toArray(String[]::new));
+        open();
+        assertThat(objects.keys()).containsExactly("kept");
+
+        cyxcloud("purges", "--now");
+        awaitLostWrites(-1);
+        long firstOffset = purges().storeRequestOffset();
+        put("later", 5_000).join();
+        cyxcloud("object", "purge", BUCKET, "later", "--yes", "--now");
+        awaitLostWrites(firstOffset);
+        assertThat(cyxcloud("purges")).contains("1 pending");
+        assertThat(search.inFiles(cluster.directory()))
+                .extracting(Hit::needle)
+                .contains("lost ciphertext")
+                .noneMatch(name -> name.startsWith("later"));
+
+        cyxcloud("purges", "--forget", "lost-writes");
+        cyxcloud("purges", "--wait", "--timeout", "240");
+        assertThat(search.inFiles(cluster.directory())).isEmpty();
+        assertThat(objects.get("kept")).isEqualTo(content("kept", sizeBytes));
+    }
+
+    /** Waits until a pass after the given request to the stores has erased everything else. */
+    private void awaitLostWrites(long offset) {
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(
+                        this::purges,
+                        state ->
+                                state.storeRequestOffset() > offset
+                                        && state.waitingFor().contains("--forget lost-writes"));
     }
 
     /** Only images of some size share their files with later checkpoints. */

@@ -38,7 +38,7 @@ record LiveDisks(PurgeContext context) implements LostWrites.Disks {
 
     @Override
     public boolean isUnrecorded(DiskId disk, ShardId shard) {
-        return records(disk).find(shard).isEmpty()
+        return records(disk).find(shard).filter(LostWrites::isRecord).isEmpty()
                 && call(
                         disk,
                         at -> context.shards().stat(disk, at, shard).handle((_, e) -> exists(e)));

@@ -1,6 +1,8 @@
 package io.cyxcloud.backup.purge;
 
 import io.cyxcloud.backup.purge.core.RemnantReport;
+import io.cyxcloud.events.chunk.HeldShard;
+import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shards that no metadata accounts for, during one purge pass. They may hold any object, and
- * are kept for a salvage until they expire or an operator gives them up.
+ * after a recovery they are kept for a salvage until they expire or an operator gives them up.
  *
  * <p>Those that a disk has reported are unplaced streams. But after a recovery, a disk reports them
  * only in its next reconciliation, and never if they are most of its shards or their partition is
@@ -65,7 +67,7 @@ final class LostWrites {
     private record Scan(DiskId disk, Iterator<ShardPair> pairs) {}
 
     private final Disks disks;
-    private final BooleanSupplier isForgotten;
+    private final BooleanSupplier isExpendable;
     private final LongSupplier clockNs;
     private final Set<DiskId> searched = new HashSet<>();
     private final Queue<Found> found = new ArrayDeque<>();
@@ -74,9 +76,9 @@ final class LostWrites {
     private long comparedCount;
     private boolean hasUnrecordedCopies;
 
-    LostWrites(Disks disks, BooleanSupplier isForgotten, LongSupplier clockNs) {
+    LostWrites(Disks disks, BooleanSupplier isExpendable, LongSupplier clockNs) {
         this.disks = disks;
-        this.isForgotten = isForgotten;
+        this.isExpendable = isExpendable;
         this.clockNs = clockNs;
     }
 
@@ -135,6 +137,16 @@ final class LostWrites {
         return hasUnrecordedCopies;
     }
 
+    /** Returns whether no salvage needs the shards. */
+    boolean isExpendable() {
+        return isExpendable.getAsBoolean();
+    }
+
+    /** An unplaced shard that was only reported as corrupt does not make its stream a remnant. */
+    static boolean isRecord(@Nullable HeldShard known) {
+        return known != null && (known.state() == ShardState.STORED || known.sizeBytes() > 0);
+    }
+
     private void compare(DiskId disk) {
         Iterator<ShardPair> pairs =
                 scan != null && scan.disk().equals(disk) ? scan.pairs() : disks.compare(disk);
@@ -147,7 +159,9 @@ final class LostWrites {
             ShardPair pair = pairs.next();
             comparedCount++;
             // The leader searches for obsolete backup files itself.
-            if (pair.known() == null && !SystemBucket.owns(pair.shard().chunk().stream())) {
+            if (pair.onDisk() != null
+                    && !isRecord(pair.known())
+                    && !SystemBucket.owns(pair.shard().chunk().stream())) {
                 found.add(new Found(disk, pair.shard(), clockNs.getAsLong()));
             }
         }
@@ -173,6 +187,6 @@ final class LostWrites {
     }
 
     private boolean mayDelete(long sinceNs, long queriedNs) {
-        return isForgotten.getAsBoolean() && queriedNs - sinceNs >= GRACE_NS;
+        return isExpendable() && queriedNs - sinceNs >= GRACE_NS;
     }
 }

@@ -11,6 +11,7 @@ import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It stores no progress. Every stage can be repeated, and a purge stays pending until the last
  * one, so the next leader simply begins again. Confined to the leader's thread.
  */
-final class Purge implements AutoCloseable {
+final class Purge implements PassQueue.Pass {
     private enum Stage {
         /** The object partitions drop the rows that have left the history window. */
         HISTORY,
@@ -41,11 +42,10 @@ final class Purge implements AutoCloseable {
         STORES,
         /** The leader deletes the files of those writes. */
         LATE_FILES,
-        /**
-         * Disks delete the replaced backup files, any pack that was written late, and unplaced
-         * streams. Those can take days, so everything else is erased first.
-         */
+        /** Disks delete the replaced backup files, and any pack that was written late. */
         FILES,
+        /** Disks delete unplaced streams. After a recovery, the stages from here can take days. */
+        UNPLACED,
         /** After a recovery, the disks are searched for shards without a record. */
         SEARCH,
         /** Disks delete the shards that they reported during the search. */
@@ -65,6 +65,7 @@ final class Purge implements AutoCloseable {
     private final LostWrites lost;
     private final long beganNs = System.nanoTime();
     private Stage stage = Stage.HISTORY;
+    private boolean mayHaveLostWrites = true;
     private long purgeMs;
     private long storeRequestOffset;
     private @Nullable RemnantWait remnants;
@@ -92,20 +93,31 @@ final class Purge implements AutoCloseable {
         this.lost =
                 new LostWrites(
                         new LiveDisks(context),
-                        () -> state().forgottenOffset() > storeRequestOffset,
+                        () -> !mayHaveLostWrites || state().forgottenOffset() > storeRequestOffset,
                         System::nanoTime);
     }
 
-    /**
-     * Does as much as it can, and returns what it waits for, or empty when it is complete. Call it
-     * again after an exception.
-     */
-    Optional<String> advance(CheckpointLeader leader) throws IOException, InterruptedException {
-        while (stage != Stage.DONE) {
+    @Override
+    public Optional<String> erase(CheckpointLeader leader)
+            throws IOException, InterruptedException {
+        return advance(leader, Stage.UNPLACED);
+    }
+
+    @Override
+    public Optional<String> finish(CheckpointLeader leader)
+            throws IOException, InterruptedException {
+        LogId log = leader.intactLog();
+        mayHaveLostWrites = log.generation() > 0 && !log.toString().equals(state().searchedLog());
+        return advance(leader, Stage.DONE);
+    }
+
+    private Optional<String> advance(CheckpointLeader leader, Stage end)
+            throws IOException, InterruptedException {
+        while (stage.compareTo(end) < 0) {
             Optional<String> waitingFor =
                     switch (stage) {
                         case HISTORY -> dropExpiredHistory();
-                        case SHARDS -> awaitShards(leader);
+                        case SHARDS, UNPLACED -> awaitShards(leader);
                         case LOG -> replaceLog(leader);
                         case SEGMENTS -> awaitSegments();
                         case STORES -> awaitStores();
@@ -118,11 +130,11 @@ final class Purge implements AutoCloseable {
                                         ? Optional.of("packs that are still being written")
                                         : awaitShards(leader);
                         case SEARCH ->
-                                needsSearch(leader)
+                                mayHaveLostWrites
                                         ? lost.search(context.map().get())
                                         : Optional.empty();
                         case REPORTED ->
-                                needsSearch(leader) ? awaitReported(leader) : Optional.empty();
+                                mayHaveLostWrites ? awaitReported(leader) : Optional.empty();
                         case COMPLETION -> complete();
                         case DONE -> Optional.empty();
                     };
@@ -134,7 +146,18 @@ final class Purge implements AutoCloseable {
         return Optional.empty();
     }
 
-    long requestOffset() {
+    @Override
+    public boolean missesPurges(Duration ageMin) {
+        if (System.nanoTime() - beganNs < ageMin.toNanos()) {
+            return false;
+        }
+        List<PurgesResponse> now = context.pending(false);
+        return IntStream.range(0, purges.size())
+                .anyMatch(p -> now.get(p).lastOffset() > purges.get(p).lastOffset());
+    }
+
+    @Override
+    public long requestOffset() {
         return requestOffset;
     }
 
@@ -157,10 +180,10 @@ final class Purge implements AutoCloseable {
 
     private Optional<String> awaitShards(CheckpointLeader leader)
             throws IOException, InterruptedException {
-        boolean isLate = stage != Stage.SHARDS;
+        boolean isLate = stage.compareTo(Stage.UNPLACED) >= 0;
         // A recovery may have kept the placement of a long upload, and lost its commit.
         long leaseMs =
-                isLate && needsSearch(leader)
+                isLate && mayHaveLostWrites
                         ? context.leaseMs()
                         : Math.min(PackStore.LEASE_MS_MAX, context.leaseMs());
         if (remnants == null) {
@@ -171,11 +194,6 @@ final class Purge implements AutoCloseable {
             remnants = null;
         }
         return waitingFor;
-    }
-
-    private boolean needsSearch(CheckpointLeader leader) throws InterruptedException {
-        LogId log = leader.intactLog();
-        return log.generation() > 0 && !log.toString().equals(state().searchedLog());
     }
 
     private Optional<String> awaitReported(CheckpointLeader leader)

@@ -42,7 +42,7 @@ public final class PurgeTask implements LeaderTask {
     private final Consumer<PurgeWaiting> waits;
     private final StorePurgeAgent agent;
     private @Nullable PurgeContext context;
-    private @Nullable Purge purge;
+    private @Nullable PassQueue purge;
     private long nextNs = System.nanoTime();
     private long seenRequestOffset = -1;
     private long retryMs = RETRY_MS_MIN;
@@ -144,9 +144,14 @@ public final class PurgeTask implements LeaderTask {
                 return Math.min(IDLE_CHECK_MS_MAX, pending.deadlineMs() / 20);
             }
             LOG.info("purging the cluster's disks for {} purges", pending.count());
-            purge = new Purge(context(), agent, this::publish, state.requestOffset(), purges);
+            purge = new PassQueue(begin(state, purges), deadline);
         }
-        Optional<String> waitingFor = purge.advance(leader);
+        Optional<String> waitingFor =
+                purge.advance(
+                        leader,
+                        state.requestOffset(),
+                        () -> begin(state, context().pending(false)),
+                        System.nanoTime());
         if (waitingFor.isPresent()) {
             publish(waitingFor.get());
             return Math.min(
@@ -155,14 +160,19 @@ public final class PurgeTask implements LeaderTask {
         }
         LOG.info("the purge is complete");
         finishedOffset = purge.requestOffset();
-        purge = null;
+        purge = purge.rest();
         published = "";
         return 0;
     }
 
-    /** Publishes the cause of the wait if it is new. Nothing depends on its delivery. */
+    private Purge begin(PurgeState state, List<PurgesResponse> purges) {
+        return new Purge(context(), agent, this::publish, state.requestOffset(), purges);
+    }
+
+    /** Publishes the cause of the wait. Repeats it, because it can outlast the topic's records. */
     private void publish(String waitingFor) {
-        if (!waitingFor.equals(published)) {
+        if (!waitingFor.equals(published)
+                || System.nanoTime() - publishedNs > TimeUnit.HOURS.toNanos(1)) {
             waits.accept(new PurgeWaiting(waitingFor));
             published = waitingFor;
             publishedNs = System.nanoTime();

@@ -78,6 +78,11 @@ final class RemnantWait {
             nextBackupPoll = retainedPolls + retainedPolls / 4;
             backUp(leader);
         }
+        if (lost != null
+                && lost.isExpendable()
+                && remnants.values().stream().anyMatch(one -> one.kind() == RemnantKind.UNPLACED)) {
+            return Optional.of("unplaced shards to be placed or deleted, within a minute");
+        }
         if (!remnants.isEmpty()) {
             return Optional.of(RemnantReport.describe(remnants.values(), map));
         }

@@ -107,6 +107,13 @@ class LostWritesTest implements LostWrites.Disks {
         assertThat(abandoned).containsExactly(old.stream());
     }
 
+    @Test
+    void aReportOfCorruptionDoesNotHideAnUnplacedShard() {
+        assertThat(LostWrites.isRecord(new HeldShard(store(), ShardState.GONE, false, 0)))
+                .isFalse();
+        assertThat(LostWrites.isRecord(new HeldShard(store(), ShardState.GONE, false, 1))).isTrue();
+    }
+
     private Remnant remnant(RemnantKind kind) {
         return new Remnant(store().chunk().stream(), kind, 1_000, List.of());
     }

@@ -144,13 +144,20 @@ final class PurgeTest {
         assertThat(at.deleted).containsExactly(pack);
     }
 
-    @Test
-    void aPurgeWaitsForTheShardsOfALostWrite() {
+    @ParameterizedTest
+    @ValueSource(longs = {0, 365 * 86_400_000L})
+    void aPurgeWaitsForTheShardsOfALostWrite(long clockLeadMs) {
         StreamId kept = at.putPack("kept");
+        at.advance(20);
         StreamId lost = new StreamId(new UUID(9, 9));
         var shard = new ShardId(new ChunkId(lost, 0), 0);
         at.shardEvents.append(
-                new ShardStored(shard, new DiskId("n1"), 1, Bytes.copyOf(new byte[32]), at.nowMs),
+                new ShardStored(
+                        shard,
+                        new DiskId("n1"),
+                        1,
+                        Bytes.copyOf(new byte[32]),
+                        at.nowMs + clockLeadMs),
                 at.nowMs);
         for (int round = 0; round < 3; round++) {
             assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(lost, RemnantKind.UNPLACED));

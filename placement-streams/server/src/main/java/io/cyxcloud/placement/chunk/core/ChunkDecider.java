@@ -14,6 +14,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.CopyLease;
 import io.cyxcloud.placement.chunk.core.ChunkDecision.StreamChange;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamPhase;
@@ -130,7 +131,10 @@ public record ChunkDecider(
 
     private StreamRow streamAfter(
             @Nullable StreamRow before, ShardEvent event, ChunkRow chunk, boolean appeared) {
-        StreamRow stream = before == null ? StreamFold.unplaced(event.atMs()) : before;
+        // A disk's clock may be ahead, and a purge reads the due times only up to this limit.
+        long limitMs = logMs == 0 ? Long.MAX_VALUE : logMs + CopyLease.DURATION_MS_MAX;
+        StreamRow stream =
+                before == null ? StreamFold.unplaced(Math.min(event.atMs(), limitMs)) : before;
         if (appeared && event instanceof ShardStored && StreamFold.isBeingDeleted(stream)) {
             stream = StreamFold.lateShardFound(stream, event.shard().chunk().index(), logMs);
         }
