@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shards that no metadata accounts for, during one purge pass. They may hold any object, and
- * after a recovery they are kept for a salvage until they expire or an operator gives them up.
+ * they are kept for a salvage until they expire or an operator gives them up.
  *
  * <p>Those that a disk has reported are unplaced streams. But after a recovery, a disk reports them
  * only in its next reconciliation, and never if they are most of its shards or their partition is
@@ -67,7 +67,7 @@ final class LostWrites {
     private record Scan(DiskId disk, Iterator<ShardPair> pairs) {}
 
     private final Disks disks;
-    private final BooleanSupplier isExpendable;
+    private final BooleanSupplier isForgotten;
     private final LongSupplier clockNs;
     private final Set<DiskId> searched = new HashSet<>();
     private final Queue<Found> found = new ArrayDeque<>();
@@ -76,9 +76,9 @@ final class LostWrites {
     private long comparedCount;
     private boolean hasUnrecordedCopies;
 
-    LostWrites(Disks disks, BooleanSupplier isExpendable, LongSupplier clockNs) {
+    LostWrites(Disks disks, BooleanSupplier isForgotten, LongSupplier clockNs) {
         this.disks = disks;
-        this.isExpendable = isExpendable;
+        this.isForgotten = isForgotten;
         this.clockNs = clockNs;
     }
 
@@ -137,9 +137,9 @@ final class LostWrites {
         return hasUnrecordedCopies;
     }
 
-    /** Returns whether no salvage needs the shards. */
-    boolean isExpendable() {
-        return isExpendable.getAsBoolean();
+    /** Returns whether an operator has given the shards up. */
+    boolean isForgotten() {
+        return isForgotten.getAsBoolean();
     }
 
     /** An unplaced shard that was only reported as corrupt does not make its stream a remnant. */
@@ -187,6 +187,6 @@ final class LostWrites {
     }
 
     private boolean mayDelete(long sinceNs, long queriedNs) {
-        return isExpendable() && queriedNs - sinceNs >= GRACE_NS;
+        return isForgotten() && queriedNs - sinceNs >= GRACE_NS;
     }
 }

@@ -93,7 +93,7 @@ final class Purge implements PassQueue.Pass {
         this.lost =
                 new LostWrites(
                         new LiveDisks(context),
-                        () -> !mayHaveLostWrites || state().forgottenOffset() > storeRequestOffset,
+                        () -> state().forgottenOffset() > storeRequestOffset,
                         System::nanoTime);
     }
 

@@ -79,7 +79,7 @@ final class RemnantWait {
             backUp(leader);
         }
         if (lost != null
-                && lost.isExpendable()
+                && lost.isForgotten()
                 && remnants.values().stream().anyMatch(one -> one.kind() == RemnantKind.UNPLACED)) {
             return Optional.of("unplaced shards to be placed or deleted, within a minute");
         }
