@@ -1,6 +1,5 @@
 package io.cyxcloud.backup.checkpoint;
 
-import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveWriter;
 import io.cyxcloud.backup.format.LogBackup;
@@ -9,6 +8,7 @@ import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
 import io.cyxcloud.placement.checkpoint.core.CheckpointStage;
