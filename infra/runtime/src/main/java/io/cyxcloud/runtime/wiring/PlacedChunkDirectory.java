@@ -14,8 +14,10 @@ import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.selection.core.PlacementChoice;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -29,6 +31,9 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     private final Metadata metadata;
     private final Runnable admission;
     private final UnaryOperator<StorageClass> fitting;
+
+    /** The last map epoch at which a class was writable. Bounded by the classes and regions. */
+    private final Map<StorageClass, Long> writableEpochs = new ConcurrentHashMap<>();
 
     /** Creates a directory that writes every class with exactly the scheme that it is given. */
     public PlacedChunkDirectory(ClusterView cluster, Metadata metadata) {
@@ -88,6 +93,18 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
             case PlacementChoice.TooFewDisks(String detail) ->
                     throw new IngestException(IngestException.Kind.TOO_FEW_DISKS, detail);
         };
+    }
+
+    /** Every small PUT asks, and the cost of a placement grows with the number of disks. */
+    @Override
+    public void requireWritable(StorageClass requested) {
+        Long epoch = cluster.map().epoch();
+        if (epoch.equals(writableEpochs.get(requested))) {
+            admission.run();
+        } else {
+            ChunkDirectory.super.requireWritable(requested);
+            writableEpochs.put(requested, epoch);
+        }
     }
 
     @Override

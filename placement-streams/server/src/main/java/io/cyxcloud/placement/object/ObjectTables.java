@@ -363,7 +363,7 @@ public final class ObjectTables {
                 rules,
                 lifecycle(bucket),
                 notifications(bucket),
-                versions.historyFor(command),
+                versions.historyFor(command, row),
                 false,
                 uploadIndexes.writeCount(bucket, command.key()));
     }

@@ -141,7 +141,7 @@ public final class VersionTables {
     }
 
     /** Loads the part of the key's history that the command needs. */
-    KeyHistory historyFor(ForKey command) {
+    KeyHistory historyFor(ForKey command, @Nullable ObjectRow current) {
         BucketId bucket = command.bucket();
         String key = command.key();
         if (command instanceof PurgeObject purge) {
@@ -161,7 +161,10 @@ public final class VersionTables {
                     DiscardedStreams.load(rows, bucket, key, PurgeDecider.DISCARDED_MAX + 1));
         }
         if (command instanceof RelocateData relocate) {
-            RemovedRow removed = bodies.removed(bucket, key, relocate.version().id());
+            ExactVersion moved = relocate.version();
+            boolean isCurrent =
+                    current != null && current.hasName(moved) && current.id().equals(moved.id());
+            RemovedRow removed = isCurrent ? null : bodies.removed(bucket, key, moved.id());
             return removed == null
                     ? KeyHistory.UNKNOWN
                     : new KeyHistory(

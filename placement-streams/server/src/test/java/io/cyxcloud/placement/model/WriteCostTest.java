@@ -58,7 +58,7 @@ class WriteCostTest implements MetadataRoute {
     void eachStepTouchesFewRows() {
         assertThat(tables(this::putAll)).isEqualTo("reads ISWdo, writes HISio");
         var moves = at.repack(at.inlineVersions(Long.MAX_VALUE));
-        assertThat(tables(() -> metadata.relocate(moves))).isEqualTo("reads IVWdijo, writes HIRio");
+        assertThat(tables(() -> metadata.relocate(moves))).isEqualTo("reads IVWdio, writes HIRio");
         assertThat(tables(() -> deleteAll().forEach(CompletableFuture::join)))
                 .isEqualTo("reads AASVWdo, writes HRSjkoxx");
     }

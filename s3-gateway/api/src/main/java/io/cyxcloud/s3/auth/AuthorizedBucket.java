@@ -110,7 +110,9 @@ public final class AuthorizedBucket {
      * owner may have re-created the bucket.
      */
     public BucketRow row() {
-        ObjectNames.checkBucket(name);
+        if (evaluated == null) { // A request asks a dozen times.
+            ObjectNames.checkBucket(name);
+        }
         return metadata.resolve(name).filter(this::isAllowed).orElseGet(this::currentRow);
     }
 
