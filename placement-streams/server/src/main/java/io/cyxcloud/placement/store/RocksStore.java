@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
@@ -82,6 +83,9 @@ public final class RocksStore implements AutoCloseable {
     private static final long SKIPPED_ROWS_MAX = 10_000;
     private static final long PROBED_ROWS_MAX = 100;
 
+    /** A prime, so that each deletion of a command gets its turn. */
+    private static final int DELETIONS_PER_SEARCH = 251;
+
     private final EmptyPrefixes empty = new EmptyPrefixes(this::isKnownEmpty);
     private final SlowGaps gaps = new SlowGaps();
     private final Path directory;
@@ -93,6 +97,10 @@ public final class RocksStore implements AutoCloseable {
     /** Shared by every native call and exclusive for closing, after which a call would crash. */
     private final StampedLock handles = new StampedLock();
 
+    /** Shrinks before a write and grows after a deletion, so it is true at every moment. */
+    private volatile DeletedRuns deleted = DeletedRuns.NONE;
+
+    private long deletionCount;
     private volatile boolean closed;
     private volatile boolean damaged;
 
@@ -170,18 +178,22 @@ public final class RocksStore implements AutoCloseable {
     /** Writes a row, or deletes it if the value is null. */
     public void put(byte[] key, byte @Nullable [] value) {
         empty.beforeWrite(key);
-        run(() -> {
-            if (value == null) {
-                db.delete(noWal, key);
-            } else {
-                db.put(noWal, key, value);
+        DeletedRuns runs = deleted;
+        if (value == null) {
+            run(() -> db.delete(noWal, key));
+            if (++deletionCount % DELETIONS_PER_SEARCH == 0) {
+                deleted = runs.withDeleted(Bytes.wrap(key), deletionCount, this::lastRow);
             }
-        });
+        } else {
+            deleted = runs.withRow(Bytes.wrap(key));
+            run(() -> db.put(noWal, key, value));
+        }
     }
 
     /** Writes rows atomically. A null value deletes its row, and a key's last entry counts. */
     public void putAll(List<KeyValue<byte[], byte[]>> rows) {
         empty.clear();
+        deleted = DeletedRuns.NONE;
         // In key order, RocksDB starts each insert from the previous position. The sort is stable.
         List<KeyValue<byte[], byte[]>> sorted = new ArrayList<>(rows);
         sorted.sort((a, b) -> Arrays.compareUnsigned(a.key, b.key));
@@ -215,6 +227,7 @@ public final class RocksStore implements AutoCloseable {
      */
     public void load(CheckpointSource.Image image) throws IOException {
         empty.clear();
+        deleted = DeletedRuns.NONE;
         try (TableLoader loader = new TableLoader(directory, options)) {
             image.read(loader::add);
             run(() -> loader.ingestInto(db));
@@ -287,20 +300,43 @@ public final class RocksStore implements AutoCloseable {
 
     /** Returns whether a range has a row; empty if too many deleted ones precede its first two. */
     private Optional<Boolean> probe(byte[] from, byte[] before, long skippedMax) {
+        return probe(
+                from,
+                before,
+                skippedMax,
+                rows -> {
+                    rows.seek(from);
+                    boolean hasRow = rows.isValid();
+                    if (hasRow) {
+                        rows.next();
+                    }
+                    return hasRow;
+                });
+    }
+
+    private @Nullable Bytes lastRow(Bytes from, Bytes to) {
+        Function<RocksIterator, Bytes> last =
+                rows -> {
+                    rows.seekForPrev(to.get());
+                    return rows.isValid() ? Bytes.wrap(rows.key()) : DeletedRuns.NO_ROW;
+                };
+        return probe(from.get(), StoreKeys.next(to).get(), SKIPPED_ROWS_MAX, last).orElse(null);
+    }
+
+    private <T> Optional<T> probe(
+            byte[] from, byte[] before, long skippedMax, Function<RocksIterator, T> read) {
         return call(() -> {
-            try (Slice end = new Slice(before);
+            try (Slice start = new Slice(from);
+                    Slice end = new Slice(before);
                     ReadOptions probe =
                             new ReadOptions()
+                                    .setIterateLowerBound(start)
                                     .setIterateUpperBound(end)
                                     .setMaxSkippableInternalKeys(skippedMax);
                     RocksIterator rows = db.newIterator(probe)) {
-                rows.seek(from);
-                boolean hasRow = rows.isValid();
-                if (hasRow) {
-                    rows.next();
-                }
+                T result = read.apply(rows);
                 rows.status();
-                return Optional.of(hasRow);
+                return Optional.of(result);
             } catch (RocksDBException e) {
                 if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
                     throw e;
@@ -397,6 +433,7 @@ public final class RocksStore implements AutoCloseable {
         private final ReadOptions reading = new ReadOptions();
         private final Slice bound;
         private final RocksIterator rows;
+        private final DeletedRuns skipped;
         private final byte[] last;
         private final boolean backward;
         private @Nullable KeyValue<Bytes, byte[]> ahead;
@@ -408,11 +445,14 @@ public final class RocksStore implements AutoCloseable {
             this.position = backward ? to : from;
             this.last = backward ? from : to;
             this.bound = new Slice(backward ? from : Arrays.copyOf(to, to.length + 1));
+            DeletedRuns runs = deleted;
             this.rows =
                     db.newIterator(
                             backward
                                     ? reading.setIterateLowerBound(bound)
                                     : reading.setIterateUpperBound(bound));
+            // Runs that have changed meanwhile may not match the iterator's snapshot.
+            this.skipped = !backward && runs.equals(deleted) ? runs : DeletedRuns.NONE;
             this.backward = backward;
             iterators.add(this);
         }
@@ -427,7 +467,11 @@ public final class RocksStore implements AutoCloseable {
 
         private void advance() throws RocksDBException {
             long startNs = System.nanoTime();
-            if (started && backward) {
+            Bytes at = Bytes.wrap(position);
+            Bytes runEnd = skipped.endOf(started ? StoreKeys.next(at) : at);
+            if (runEnd != null) {
+                rows.seek(runEnd.get());
+            } else if (started && backward) {
                 rows.prev();
             } else if (started) {
                 rows.next();

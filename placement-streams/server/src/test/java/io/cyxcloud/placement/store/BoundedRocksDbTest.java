@@ -88,7 +88,10 @@ class BoundedRocksDbTest {
         try (RocksStore store = open("one")) {
             IntStream.rangeClosed(0, last).forEach(i -> store.put(key(i), new byte[1]));
             store.compact(List.of(KeyRange.of(key(0), key(last))));
-            IntStream.range(1, last).forEach(i -> store.put(key(i), null));
+            store.putAll(
+                    IntStream.range(1, last)
+                            .mapToObj(i -> KeyValue.pair(key(i), (byte[]) null))
+                            .toList());
 
             Optional<KeyRange> gap = Optional.empty();
             for (int scan = 0; scan < 1_000 && gap.isEmpty(); scan++) {
