@@ -292,7 +292,7 @@ final class CheckpointCycle {
                                         BackupFile::shared,
                                         Collectors.summingLong(BackupFile::sizeBytes)));
         LOG.info(
-                "Wrote checkpoint {}: {} bytes twice and {} once, of which {} are log records",
+                "Wrote checkpoint {}: {} bytes with parity and {} without, of which {} are log records",
                 manifest.number(),
                 byShared.get(true),
                 byShared.get(false),

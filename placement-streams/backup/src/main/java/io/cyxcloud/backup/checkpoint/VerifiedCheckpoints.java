@@ -45,7 +45,7 @@ final class VerifiedCheckpoints {
     private final Duration validFor;
     private final Map<String, CheckpointManifest> readable = new HashMap<>();
 
-    /** Includes the readable checkpoints that have lost one copy of a file. */
+    /** Includes the readable checkpoints that have lost one piece of a file. */
     private final Set<String> damaged = new HashSet<>();
 
     private long expiresNs = System.nanoTime();
@@ -149,7 +149,7 @@ final class VerifiedCheckpoints {
      */
     void verifyFiles(CheckpointManifest checkpoint, Progress progress)
             throws IOException, InterruptedException {
-        List<BackupFile> failed = withDamagedCopy(LogBackup.addedBy(checkpoint), progress);
+        List<BackupFile> failed = withDamagedPiece(LogBackup.addedBy(checkpoint), progress);
         if (!failed.isEmpty()) {
             throw new OperatorException(failed.getFirst().name() + " cannot be read back");
         }
@@ -216,7 +216,7 @@ final class VerifiedCheckpoints {
             return markDamaged(name, e);
         }
         List<BackupFile> failed =
-                withDamagedCopy(
+                withDamagedPiece(
                         readsAll ? checkpoint.files() : LogBackup.addedBy(checkpoint), progress);
         for (BackupFile file : failed) {
             try {
@@ -256,12 +256,12 @@ final class VerifiedCheckpoints {
                         .filter(isDue)
                         .distinct()
                         .toList();
-        boolean isIntact = withDamagedCopy(due, progress).isEmpty();
+        boolean isIntact = withDamagedPiece(due, progress).isEmpty();
         scrubbedMs = untilMs;
         return isIntact;
     }
 
-    private List<BackupFile> withDamagedCopy(List<BackupFile> files, Progress progress)
+    private List<BackupFile> withDamagedPiece(List<BackupFile> files, Progress progress)
             throws IOException, InterruptedException {
         Workers.Work<BackupFile, Optional<BackupFile>> check =
                 (file, _) -> {

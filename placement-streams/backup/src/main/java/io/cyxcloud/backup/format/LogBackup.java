@@ -19,10 +19,12 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -39,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * logs/LOG/checkpoints/NUMBER-DIGEST.json.gz   a checkpoint's manifest, written last
  * logs/LOG/data/NUMBER-DIGEST[-copy].avro      the rows and records that it added
+ * logs/LOG/data/NUMBER-DIGEST.{pieceN,parity}  the same for a large shared file
  * logs/LOG/data/NUMBER-DIGEST.json.gz          an image, as its owner reported it
  * logs/LOG/data/NUMBER-DIGEST.part             a part of a large JSON file
  * logs/LOG/steps/                              see {@link ManifestChain}
@@ -58,6 +61,11 @@ public final class LogBackup {
 
     /** Describes about 10,000 data files. A larger JSON file only lists its parts. */
     private static final int PART_BYTES_MAX = 2 << 20;
+
+    /**
+     * For a smaller shared file, three more files would cost more than the bytes that they save.
+     */
+    private static final int SPLIT_BYTES_MIN = 384 << 10;
 
     private final LogId id;
     private final BackupStore files;
@@ -171,20 +179,23 @@ public final class LogBackup {
         return add(checkpoint, content, entryCount, false, List.of());
     }
 
-    /** Stores each copy of a data file. {@link BackupFile} describes the parameters. */
+    /** Stores a data file and its parity. {@link BackupFile} describes the parameters. */
     public BackupFile add(
             long checkpoint, byte[] content, long entryCount, boolean shared, List<KeyRange> keys)
             throws IOException {
+        String suffix =
+                shared && content.length >= SPLIT_BYTES_MIN ? BackupFile.FIRST_PIECE : "avro";
         var file =
                 new BackupFile(
-                        name("data/", checkpoint, content, "avro"),
+                        name("data/", checkpoint, content, suffix),
                         ManifestChain.digest(content),
                         content.length,
                         entryCount,
                         shared,
                         keys);
+        Iterator<byte[]> pieces = file.split(content).iterator();
         for (String name : file.names()) {
-            create(name, content);
+            create(name, pieces.next());
         }
         return file;
     }
@@ -254,42 +265,68 @@ public final class LogBackup {
     /**
      * Returns the verified content of a data file.
      *
-     * @throws OperatorException if every copy is missing or damaged
+     * @throws OperatorException if more is missing or damaged than its parity replaces
      */
     public byte[] content(BackupFile file) throws IOException {
-        try {
-            return content(file, file.name());
-        } catch (IOException | OperatorException first) {
-            if (!file.shared()) {
-                throw first;
-            }
-            LOG.warn("Reading the second copy of a file: {}", first.getMessage());
+        List<byte[]> pieces = new ArrayList<>();
+        IOException unavailable = null;
+        OperatorException damage = null;
+        for (String name : file.names()) {
             try {
-                return content(file, file.names().getLast());
-            } catch (OperatorException second) {
-                first.addSuppressed(second);
-                throw first; // It is not damage if the first copy is only unavailable.
+                pieces.add(require(name));
+            } catch (IOException e) {
+                unavailable = e;
+                pieces.add(new byte[0]);
+            } catch (OperatorException e) {
+                damage = Objects.requireNonNullElse(damage, e);
+                pieces.add(new byte[0]);
+            }
+            if (pieces.size() == file.pieceCount()) {
+                byte[] content = file.join(pieces);
+                if (matches(file, content)) {
+                    return content;
+                }
             }
         }
+        for (int index = 0; file.shared() && index < file.pieceCount(); index++) {
+            byte[] content = file.joinWithout(index, pieces);
+            if (matches(file, content)) {
+                LOG.warn(
+                        "Using the parity of the unreadable {} in {}",
+                        file.names().get(index),
+                        files);
+                return content;
+            }
+        }
+        if (unavailable != null) {
+            throw unavailable; // It is not damage while a piece may return.
+        }
+        throw damage == null ? mismatch(file.name()) : damage;
     }
 
     /**
-     * Reads each copy of a data file.
+     * Reads the pieces and the parity of a data file.
      *
      * @throws OperatorException if one is missing or damaged
      */
     public void verify(BackupFile file) throws IOException {
+        List<byte[]> pieces = new ArrayList<>();
         for (String name : file.names()) {
-            var _ = content(file, name);
+            pieces.add(require(name));
+        }
+        byte[] content = file.join(pieces);
+        if (!matches(file, content)
+                || !Arrays.deepEquals(file.split(content).toArray(), pieces.toArray())) {
+            throw mismatch(String.join(" or ", file.names()));
         }
     }
 
-    private byte[] content(BackupFile file, String name) throws IOException {
-        byte[] content = require(name);
-        if (!ManifestChain.digest(content).equals(file.blake3())) {
-            throw damaged(name, "its digest does not match the manifest");
-        }
-        return content;
+    private static boolean matches(BackupFile file, byte[] content) {
+        return ManifestChain.digest(content).equals(file.blake3());
+    }
+
+    private OperatorException mismatch(String name) {
+        return damaged(name, "its digest does not match the manifest");
     }
 
     private String store(String directory, long number, Object value) throws IOException {

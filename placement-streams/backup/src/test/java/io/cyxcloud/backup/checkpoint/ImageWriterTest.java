@@ -12,7 +12,6 @@ import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
-import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -22,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -90,9 +90,17 @@ class ImageWriterTest {
             }
             if (erases) {
                 checkpoint(Mode.SHARE);
-                for (String name : backup.files().list("data/")) {
-                    ContainerFile.read(
-                            backup.files().find(name).orElseThrow(),
+                List<BackupFile> kept =
+                        verified.newest().stream()
+                                .flatMap(one -> one.files().stream())
+                                .distinct()
+                                .toList();
+                assertThat(backup.files().list("data/"))
+                        .hasSameElementsAs(
+                                kept.stream().flatMap(file -> file.names().stream()).toList());
+                for (BackupFile file : kept) {
+                    backup.read(
+                            file,
                             LogBackup.ROWS,
                             row -> {
                                 if (row.key().toArray()[0] != 'x' && row.key().size() == 3) {
@@ -158,6 +166,28 @@ class ImageWriterTest {
     }
 
     @Test
+    void aLargeSharedFileTakesAQuarterMoreAndSurvivesDamageToAnyPiece() throws Exception {
+        byte[] content = bytes(600_000 + random.nextInt(4));
+        BackupFile file = backup.add(1, content, 1, true, List.of());
+        assertThat(files.written.sum()).isBetween(750_000L, 750_005L);
+        for (var stored : Map.copyOf(files.contents).entrySet()) {
+            byte[] flipped = stored.getValue().clone();
+            flipped[random.nextInt(flipped.length)]++;
+            for (byte[] damaged : Arrays.asList(flipped, bytes(7), bytes(200_000), null)) {
+                files.contents.compute(stored.getKey(), (_, _) -> damaged);
+                assertThat(Arrays.mismatch(backup.content(file), content)).isEqualTo(-1);
+                assertThatThrownBy(() -> backup.verify(file)).isInstanceOf(OperatorException.class);
+            }
+            files.contents.put(stored.getKey(), stored.getValue());
+        }
+        backup.verify(file);
+
+        backup.files().delete(file.names().get(1));
+        backup.files().delete(file.names().get(2));
+        assertThatThrownBy(() -> backup.content(file)).hasMessageContaining("is missing");
+    }
+
+    @Test
     void theLateManifestOfAPausedLeaderStopsSharingAndDeletion() throws Exception {
         insert(1_000);
         checkpoint(Mode.SHARE);
@@ -171,9 +201,10 @@ class ImageWriterTest {
 
     @Test
     void aPairThatStillSharesARemovedRowCompletesNoPurge() throws Exception {
-        insert(1_000);
+        insert(3_000);
         checkpoint(Mode.SHARE);
         BackupFile withRow = image.files().getFirst();
+        assertThat(withRow.pieceCount()).isEqualTo(4);
         put(withRow.keys().getFirst().floor(), null);
 
         checkpoint(Mode.SHARE); // Another leader's, which has overtaken the purge's first.
