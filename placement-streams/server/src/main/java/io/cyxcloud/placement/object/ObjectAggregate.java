@@ -157,11 +157,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         growth.beginCommand(at.offset());
         boolean isPaused = !growth.layout().phase().isWritable();
         return switch (sent) {
-            case AdvanceGrowth step
-                    when isPaused
-                            && LayoutDecider.advance(growth.layout(), step, at.offset())
-                                    instanceof LayoutRow next
-                            && next.phase().isWritable() ->
+            case AdvanceGrowth step when isPaused && allowsWrites(step, at.offset()) ->
                     new Change<>(
                             null, null, () -> open(step, at), List::of, () -> decide(step, at));
             case AdvanceGrowth step ->
@@ -440,6 +436,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         return lastNotified.covers(at.offset(), at.timestampMs())
                 ? List.of()
                 : NOTIFICATIONS.events(notifications, at, eventPartition());
+    }
+
+    private boolean allowsWrites(AdvanceGrowth step, long offset) {
+        LayoutRow next = LayoutDecider.advance(growth.layout(), step, offset);
+        return next != null && next.phase().isWritable();
     }
 
     /** The event topics do not grow, so that the events of a key stay in order. */
