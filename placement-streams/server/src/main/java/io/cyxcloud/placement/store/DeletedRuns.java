@@ -87,7 +87,8 @@ final class DeletedRuns {
         }
         next.put(after, new Run(after, StoreKeys.next(key), isBlocked, sequence));
         if (next.size() > RUNS_MAX) {
-            next.remove(Collections.min(next.values(), Comparator.comparing(Run::sequence)).after);
+            next.remove(
+                    Collections.min(next.values(), Comparator.comparingLong(Run::sequence)).after);
         }
         return new DeletedRuns(next);
     }
