@@ -150,7 +150,11 @@ public final class BenchScaleCommand implements Callable<Integer> {
                         ? Files.createTempDirectory(directory.toAbsolutePath(), "cyxcloud-scale")
                         : Files.createDirectories(kept.toAbsolutePath());
         String objects = counts.stream().map(String::valueOf).collect(Collectors.joining(","));
-        SavedSteps steps = new SavedSteps(data, "--objects " + objects + " --size " + size.bytes());
+        SavedSteps steps =
+                new SavedSteps(
+                        data,
+                        "--objects " + objects + " --size " + size.bytes(),
+                        Checkout.OWN.description());
         try (ScaleRun run = new ScaleRun(data, steps, payload, report, this::progress)) {
             for (long count : counts) {
                 run.measureAt(count, count == counts.getLast());
@@ -158,6 +162,7 @@ public final class BenchScaleCommand implements Callable<Integer> {
             }
             run.measureRecoveries();
         } finally {
+            steps.interruptions().ifPresent(report::remark);
             print(spec.commandLine().getOut(), report.table());
             if (kept != null) {
                 progress("the server's data is kept in " + data);

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  */
 final class SavedSteps {
     private static final String SETTINGS = "settings";
+    private static final String STARTS = "starts";
 
     /** Work that can be repeated after an interruption. */
     interface Step {
@@ -24,10 +26,13 @@ final class SavedSteps {
     }
 
     private final Path file;
+    private final String build;
     private final Properties results = new Properties();
+    private boolean hasStarted;
 
     /** Throws unless the directory is empty or holds a run with the same settings. */
-    SavedSteps(Path directory, String settings) throws IOException {
+    SavedSteps(Path directory, String settings, String build) throws IOException {
+        this.build = build;
         file = directory.resolve("steps.properties");
         if (Files.exists(file)) {
             results.load(new StringReader(Files.readString(file)));
@@ -55,11 +60,26 @@ final class SavedSteps {
         if (saved != null) {
             return Stream.of(saved.split(" ")).mapToDouble(Double::parseDouble).toArray();
         }
+        if (!hasStarted) {
+            hasStarted = true;
+            save(STARTS, results.getProperty(STARTS, "") + "- `" + name + "`: " + build + "\n");
+        }
         double[] values = step.measure();
         save(
                 name,
                 Arrays.stream(values).mapToObj(Double::toString).collect(Collectors.joining(" ")));
         return values;
+    }
+
+    /**
+     * Returns Markdown that names each start's first step and build, if there was more than one.
+     */
+    Optional<String> interruptions() {
+        String heading =
+                "The run was interrupted, and the work of unfinished steps is not counted. It started at:\n";
+        return Optional.ofNullable(results.getProperty(STARTS))
+                .filter(starts -> starts.lines().count() > 1)
+                .map(starts -> heading + starts);
     }
 
     private void save(String name, String value) throws IOException {

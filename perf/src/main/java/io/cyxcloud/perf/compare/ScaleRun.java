@@ -161,9 +161,10 @@ final class ScaleRun implements AutoCloseable {
                         .plus(use("checkpoint", () -> run("log", "checkpoint")));
         add(Cost.PUT_CPU, all.cpuSeconds() * 1e6 / count);
         add(Cost.CHECKPOINT, all.plus(warmUp).checkpointBytes() / (doomedCount + count));
-        measure(Cost.STATE, () -> (double) DiskUse.measure(directory).stateBytes() / size);
-        measure(Cost.LOG, () -> (double) DiskUse.measure(directory).brokerBytes() / size);
-        measure(Cost.SHARDS, () -> (double) DiskUse.measure(directory).diskBytes() / size);
+        DiskUse used = DiskUse.measure(directory);
+        measure(Cost.STATE, () -> (double) used.stateBytes() / size);
+        measure(Cost.LOG, () -> (double) used.brokerBytes() / size);
+        measure(Cost.SHARDS, () -> (double) used.diskBytes() / size);
     }
 
     private void measureReads() throws IOException, InterruptedException {
@@ -172,9 +173,9 @@ final class ScaleRun implements AutoCloseable {
                 Cost.GET_CPU,
                 () -> {
                     kept.get(GET_COUNT, keptCount, 0);
-                    return use("get", () -> kept.get(GET_COUNT, keptCount, 1)).cpuSeconds()
-                            * 1e6
-                            / GET_COUNT;
+                    double before = server.process().cpuSecondsWithoutJit();
+                    kept.get(GET_COUNT, keptCount, 1);
+                    return (server.process().cpuSecondsWithoutJit() - before) * 1e6 / GET_COUNT;
                 });
         measure(
                 Cost.DELIMITED_PAGE,

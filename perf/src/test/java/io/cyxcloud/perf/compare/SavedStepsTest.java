@@ -19,21 +19,23 @@ class SavedStepsTest {
 
     @Test
     void secondRunRepeatsOnlyUnfinishedSteps() throws Exception {
-        SavedSteps first = new SavedSteps(directory, "--size 1");
+        SavedSteps first = new SavedSteps(directory, "--size 1", "a");
         var _ = first.once("fill", () -> new double[] {0.1, 3e12});
         assertThatThrownBy(() -> first.once("read", FAILING)).hasMessage("interrupted");
 
-        SavedSteps second = new SavedSteps(directory, "--size 1");
+        SavedSteps second = new SavedSteps(directory, "--size 1", "b");
 
         assertThat(second.once("fill", FAILING)).containsExactly(0.1, 3e12);
         assertThat(second.once("read", () -> new double[] {7})).containsExactly(7);
+        assertThat(first.interruptions()).isEmpty();
+        assertThat(second.interruptions().orElseThrow()).endsWith("- `fill`: a\n- `read`: b\n");
     }
 
     @Test
     void runWithOtherSettingsIsRejected() throws Exception {
-        var _ = new SavedSteps(directory, "--size 1");
+        var _ = new SavedSteps(directory, "--size 1", "a");
 
-        assertThatThrownBy(() -> new SavedSteps(directory, "--size 2"))
+        assertThatThrownBy(() -> new SavedSteps(directory, "--size 2", "a"))
                 .hasMessageEndingWith("use --size 1");
     }
 
@@ -41,7 +43,7 @@ class SavedStepsTest {
     void directoryWithOtherFilesIsLeftAlone() throws Exception {
         Files.createDirectory(directory.resolve("disk1"));
 
-        assertThatThrownBy(() -> new SavedSteps(directory, "--size 1"))
+        assertThatThrownBy(() -> new SavedSteps(directory, "--size 1", "a"))
                 .hasMessageContaining("holds other files");
         assertThat(directory.toFile().list()).containsExactly("disk1");
     }
