@@ -167,7 +167,7 @@ final class GrowthDriver {
 
     private void advance(Advance advance, GrowthPlan plan) {
         List<CompletableFuture<?>> appends = new ArrayList<>();
-        long copy = plan.generationOf(advance.step());
+        long copy = plan.generationOf(advance);
         for (int p : advance.partitions()) {
             var command = new AdvanceGrowth(newId(), advance.targetCount(), copy, advance.step());
             appends.add(append(p, command));

@@ -1,8 +1,10 @@
 package io.cyxcloud.backup.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Random;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.log.LogPosition;
@@ -253,6 +255,93 @@ class GrowthDriverTest {
             var cluster = new Cluster(16);
             cluster.beforeAppend(at, cluster::finish);
             cluster.finish();
+        }
+    }
+
+    @Test
+    void aLateStartWithALowerTargetDoesNotStallTheGrowth() throws Exception {
+        var cluster = new Cluster(16);
+        cluster.driveUntil("rows");
+        cluster.placement.skipCommands(0, JournalLease.COMMANDS_MAX);
+        cluster.driveUntil("PRUNE");
+        long generation = cluster.layout(0).generation();
+        cluster.send(0, new AdvanceGrowth(newId(), TARGET / 2, generation, GrowthStep.BEGIN));
+        assertThat(cluster.layout(0).targetCount()).isEqualTo(TARGET / 2);
+        cluster.finish();
+    }
+
+    @Test
+    void noStepOfAnEarlierAttemptHasAnEffect() throws Exception {
+        Cluster cluster = recoveredBeforeTheLastChild();
+        long earlier = cluster.layout(0).generation();
+        var _ = cluster.endPause();
+        GrowthDriver driver = cluster.driver(TARGET);
+        for (int steps = 0; steps < STEPS_MAX && driver.step(); steps++) {
+            for (int p = 0; p < 3; p++) {
+                LayoutRow before = cluster.layout(p);
+                for (GrowthStep step : GrowthStep.values()) {
+                    cluster.send(p, new AdvanceGrowth(newId(), TARGET, earlier, step));
+                    cluster.send(p, new AdvanceGrowth(newId(), 2 * TARGET, earlier, step));
+                }
+                assertThat(cluster.layout(p)).isEqualTo(before);
+            }
+        }
+        cluster.finish();
+    }
+
+    @Test
+    void driversWithAnyTargetMayPauseAnywhereForAnyTime() {
+        long first = Long.getLong("seed", new Random().nextLong());
+        for (int i = 0; i < Integer.getInteger("seeds", 10); i++) {
+            var random = new Random(first + i);
+            assertThatCode(() -> race(random)).as("-Dseed=%d", first + i).doesNotThrowAnyException();
+        }
+    }
+
+    /**
+     * A driver that pauses while it reads sees layouts of different times. One that pauses later
+     * leaves commands that arrive at any time.
+     */
+    private static void race(Random random) throws InterruptedException {
+        var cluster = new Cluster(8);
+        List<List<LayoutRow>> past = new ArrayList<>();
+        GrowthDriver driver = cluster.driver(TARGET / 2);
+        for (int turn = 0; turn < 200; turn++) {
+            past.add(IntStream.range(0, TARGET).mapToObj(cluster::layout).toList());
+            assertThat(new GrowthPlan(past.getLast(), 0).isBroken()).isFalse();
+            int target = Math.max(cluster.layout(0).count(), TARGET >> random.nextInt(2));
+            switch (random.nextInt(30)) {
+                case 0 -> cluster.placement.skipCommands(random.nextInt(2), JournalLease.COMMANDS_MAX);
+                case 1 -> {
+                    cluster.generation++;
+                    driver = cluster.driver(target);
+                }
+                case 2, 3 -> cluster.put();
+                case 4, 5, 6, 7, 8, 9, 10, 11, 12 -> {
+                    if (cluster.layout(0).count() == TARGET || !driver.step()) {
+                        driver = cluster.driver(TARGET);
+                        driver.step();
+                    }
+                }
+                default -> stepLate(cluster, past, random);
+            }
+        }
+        cluster.finish();
+    }
+
+    private static void stepLate(Cluster cluster, List<List<LayoutRow>> past, Random random) {
+        int start = past.size() - 1 - random.nextInt(Math.min(past.size(), 1 << random.nextInt(8)));
+        LayoutRow first = past.get(start).getFirst();
+        int target = first.phase() == GrowthPhase.STABLE ? TARGET >> random.nextInt(2) : 0;
+        var plan =
+                new GrowthPlan(
+                        IntStream.range(0, Math.max(target, first.targetCount()))
+                                .mapToObj(p -> p == 0 ? first : past.get(random.nextInt(start, past.size())).get(p))
+                                .toList(),
+                        random.nextLong(cluster.generation + 1));
+        if (!plan.isBroken() && plan.next(random.nextBoolean()).orElse(null) instanceof GrowthPlan.Advance late) {
+            var command = new AdvanceGrowth(newId(), late.targetCount(), plan.generationOf(late), late.step());
+            late.partitions().stream().filter(_ -> random.nextBoolean()).forEach(p -> cluster.send(p, command));
         }
     }
 

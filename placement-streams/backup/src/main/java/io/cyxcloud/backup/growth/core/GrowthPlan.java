@@ -41,15 +41,16 @@ public record GrowthPlan(List<LayoutRow> layouts, long logGeneration) {
         return layouts.getFirst().count();
     }
 
-    /**
-     * Identifies the copy that unfinished children need. A recovery starts another, and so does a
-     * higher target than a partition has prepared for.
-     */
+    /** Identifies the copy that unfinished children need. A recovery starts another. */
     public long generation() {
-        return layouts.stream()
-                .filter(one -> one.canAbandon() && one.targetCount() < layouts.size())
-                .mapToLong(one -> one.generation() + 1)
-                .reduce(Math.max(storedGeneration(), logGeneration << Integer.SIZE), Math::max);
+        return Math.max(storedGeneration(), logGeneration << Integer.SIZE);
+    }
+
+    /** Returns the generation below which every attempt has ended. */
+    private long liveGeneration() {
+        LayoutRow first = layouts.getFirst();
+        boolean hasFailed = first.canAbandon() && first.generation() < storedGeneration();
+        return first.generation() + (hasFailed ? 1 : 0);
     }
 
     private long storedGeneration() {
@@ -102,15 +103,22 @@ public record GrowthPlan(List<LayoutRow> layouts, long logGeneration) {
     private Optional<Action> abandon() {
         int target = layouts.size();
         Predicate<LayoutRow> behind =
-                one -> one.canAbandon() && one.generation() < storedGeneration();
+                one -> one.canAbandon() && one.generation() < liveGeneration();
         return advance(GrowthStep.ABANDON, target, find(count(), target, behind))
                 .or(() -> advance(GrowthStep.ABANDON, target, find(1, count(), behind)))
                 .or(() -> advance(GrowthStep.ABANDON, target, find(0, 1, behind)));
     }
 
-    /** Returns a step's generation. Only a stored one proves that earlier copies have failed. */
-    public long generationOf(GrowthStep step) {
-        return step == GrowthStep.ABANDON ? storedGeneration() : generation();
+    /**
+     * Returns a step's generation. Only the first partition starts an attempt, and fixes its target.
+     * Other steps name the attempt that it had, so a late one cannot affect a later attempt.
+     */
+    public long generationOf(Advance advance) {
+        return switch (advance.step()) {
+            case BEGIN -> advance.partitions().contains(0) ? generation() + 1 : liveGeneration();
+            case CLEAR, PRUNE -> generation();
+            case RENEW, SEAL, SWITCH, OPEN, ABANDON -> liveGeneration();
+        };
     }
 
     /** The steps after the first partition has switched. It takes each of them last. */

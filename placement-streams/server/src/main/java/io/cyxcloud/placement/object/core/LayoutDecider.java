@@ -22,6 +22,7 @@ public final class LayoutDecider {
             return null;
         }
         int target = command.targetCount();
+        long generation = layout.generation();
         long base = layout.offsetBase();
         return switch (command.step()) {
             case BEGIN ->
@@ -44,20 +45,13 @@ public final class LayoutDecider {
                     new LayoutRow(
                             GrowthPhase.SEALED,
                             layout.count(),
-                            target,
-                            layout.generation(),
-                            Bytes.EMPTY,
-                            base + offset + 1);
+                            target, generation, Bytes.EMPTY, base + offset + 1);
             case SWITCH ->
-                    new LayoutRow(GrowthPhase.SWITCHED, target, target, 0, Bytes.EMPTY, base);
+                    new LayoutRow(GrowthPhase.SWITCHED, target, target, generation, Bytes.EMPTY, base);
             case OPEN ->
                     new LayoutRow(
                             hidesRows(layout) ? GrowthPhase.PRUNING : GrowthPhase.STABLE,
-                            target,
-                            target,
-                            0,
-                            Bytes.EMPTY,
-                            base);
+                            target, target, generation, Bytes.EMPTY, base);
             case ABANDON -> abandon(layout, command.generation());
             case PRUNE, RENEW -> layout;
         };
@@ -67,19 +61,18 @@ public final class LayoutDecider {
         GrowthPhase phase = layout.phase();
         int target = command.targetCount();
         boolean isCurrent = target == layout.targetCount();
-        long lead = command.generation() - layout.generation();
+        if (command.generation() < layout.generation()) {
+            return false; // The generation never falls, so this fences every earlier attempt.
+        }
+        boolean isLater = command.generation() > layout.generation();
         return switch (command.step()) {
             case BEGIN ->
                     phase == GrowthPhase.STABLE
-                            && lead >= 0
                             && target > layout.count()
                             && target % layout.count() == 0;
-            case CLEAR ->
-                    phase == GrowthPhase.CLEARING
-                            ? lead >= 0
-                            : phase == GrowthPhase.ADOPTING && lead > 0;
-            case ABANDON -> target >= layout.targetCount() && lead > 0 && layout.canAbandon();
-            case SEAL, RENEW -> isCurrent && lead >= 0 && phase == GrowthPhase.COPYING;
+            case CLEAR -> phase == GrowthPhase.CLEARING || (phase == GrowthPhase.ADOPTING && isLater);
+            case ABANDON -> isLater && layout.canAbandon();
+            case RENEW, SEAL -> isCurrent && phase == GrowthPhase.COPYING;
             case SWITCH -> isCurrent && phase == GrowthPhase.SEALED;
             case OPEN -> isCurrent && phase == GrowthPhase.SWITCHED;
             case PRUNE -> isCurrent && phase == GrowthPhase.PRUNING;
