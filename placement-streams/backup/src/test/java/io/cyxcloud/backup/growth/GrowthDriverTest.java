@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import java.util.Random;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
@@ -86,11 +87,14 @@ class GrowthDriverTest {
         for (int step = 0; step < STEPS_MAX && driver.step(); step++) {
             assertThat(cluster.keys)
                     .allMatch(key -> cluster.client.object(BUCKET, key).isPresent());
-            // A listing waits for the one step between the switches of the parents.
-            if (cluster.layout(0).count() == cluster.layout(1).count()) {
-                assertThat(cluster.client.list(new ListQuery(BUCKET, "", "", "", 100)).entries())
+            for (Metadata reader : List.of(cluster.client, cluster.placement.metadata().staleOk())) {
+                assertThat(reader.list(new ListQuery(BUCKET, "", "", "", 100)).entries())
                         .extracting("key")
                         .containsExactlyInAnyOrderElementsOf(cluster.keys);
+                assertThat(reader.versions(new VersionsQuery(BUCKET, "", "", "", null, 10)).entries())
+                        .extracting("key")
+                        .isEqualTo(cluster.keys.stream().sorted().limit(10).toList());
+                assertThat(reader.size(List.of(BUCKET)).objectCount()).isEqualTo(16);
             }
         }
     }

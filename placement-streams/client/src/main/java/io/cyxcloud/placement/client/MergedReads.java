@@ -46,8 +46,7 @@ final class MergedReads {
             ListQuery query,
             Deadline until) {
         Merged merged =
-                partitions.across(
-                        () -> until,
+                partitions.readAcross(until,
                         count -> list(count, queryFactory, query, until),
                         (pass, count) ->
                                 pass.parts.stream().allMatch(one -> one.partitionCount() == count));
@@ -126,8 +125,7 @@ final class MergedReads {
         IntFunction<VersionPageResponse> read =
                 p -> client.query(new ListVersions(p, query), VersionPageResponse.class, until);
         List<VersionPageResponse> responses =
-                partitions.across(
-                        () -> until,
+                partitions.readAcross(until,
                         count -> partitions.inEach(count, until, read),
                         (all, count) -> all.stream().allMatch(a -> a.partitionCount() == count));
         VersionPage page =
@@ -155,7 +153,8 @@ final class MergedReads {
 
     <A extends MetadataResponse> List<A> queryAllPartitions(
             IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
-        return partitions.inAll(until, p -> client.query(query.apply(p), responseType, until));
+        IntFunction<A> read = p -> client.query(query.apply(p), responseType, until);
+        return partitions.readAcross(until, count -> partitions.inEach(count, until, read), (_, _) -> false);
     }
 
     private static <A> @Nullable DeletionId anyFence(

@@ -37,6 +37,13 @@ public final class Partitions {
     /** Short, because the caller may not need partition 0. */
     private static final Duration REFRESH_TIMEOUT = Duration.ofMillis(500);
 
+    /**
+     * The partitions that together have every key.
+     *
+     * @param overlaps whether a parent still shows its children's rows; no row changes meanwhile
+     */
+    private record Coverage(int count, boolean overlaps) {}
+
     private final CommandLog log;
     private final RetryingQueryClient client;
     private final boolean isStale;
@@ -118,30 +125,37 @@ public final class Partitions {
     }
 
     /**
-     * Runs a pass over the object partitions, and repeats it until their count held throughout.
+     * Runs a pass over the object partitions, and repeats it until each key was in exactly one of
+     * them throughout. It waits while only some parents have switched.
      *
      * @param deadline supplies the deadline of each check
      */
     public <T> T across(Supplier<Deadline> deadline, IntFunction<T> underCount) {
-        return across(deadline, underCount, (_, _) -> false);
+        return repeat(() -> awaitCoverage(deadline.get(), false), underCount, (_, _) -> false);
     }
 
-    /** Omits the check of a result in which every partition has reported the pass's count. */
-    public <T> T across(
-            Supplier<Deadline> deadline,
-            IntFunction<T> underCount,
-            BiPredicate<T, Integer> reportsCount) {
+    /**
+     * Like {@link #across}, but never waits for a growth. A parent and its child may both return a
+     * key, and then return the same rows.
+     *
+     * @param reportsCount whether every partition has reported the pass's count, which saves a check
+     */
+    public <T> T readAcross(
+            Deadline deadline, IntFunction<T> underCount, BiPredicate<T, Integer> reportsCount) {
+        return repeat(() -> awaitCoverage(deadline, true), underCount, reportsCount);
+    }
+
+    private <T> T repeat(
+            Supplier<Coverage> check, IntFunction<T> underCount, BiPredicate<T, Integer> reportsCount) {
         int count = objectCount();
-        if (count != agreedCount) {
-            count = awaitAgreement(deadline.get());
-        }
+        Coverage before = count == agreedCount ? new Coverage(count, false) : check.get();
         while (true) {
-            T result = underCount.apply(count);
-            int after = reportsCount.test(result, count) ? count : awaitAgreement(deadline.get());
-            if (after == count) {
+            T result = underCount.apply(before.count);
+            Coverage after = reportsCount.test(result, before.count) ? before : check.get();
+            if (after.equals(before)) {
                 return result;
             }
-            count = after;
+            before = after;
         }
     }
 
@@ -170,20 +184,30 @@ public final class Partitions {
         }
     }
 
-    /** A parent that has yet to switch would list its children's keys a second time. */
-    private int awaitAgreement(Deadline deadline) {
+    private Coverage awaitCoverage(Deadline deadline, boolean mayOverlap) {
         while (true) {
             LayoutRow first = layout(0, deadline);
             int count = first.count();
             // Stale partitions lag independently, so the first proves nothing about the others.
-            if ((!isStale && first.phase() != GrowthPhase.SWITCHED)
-                    || inEach(count, deadline, partition -> layout(partition, deadline)).stream()
-                            .allMatch(other -> other.count() == count)) {
+            List<LayoutRow> all =
+                    isStale || first.phase() == GrowthPhase.SWITCHED
+                            ? inEach(count, deadline, partition -> layout(partition, deadline))
+                            : List.of(first);
+            if (all.stream().allMatch(one -> one.count() == count)) {
                 agreedCount = count;
-                return count;
+                return new Coverage(count, false);
+            }
+            if (mayOverlap && all.stream().allMatch(one -> isInPauseOf(first, one))) {
+                return new Coverage(count, true);
             }
             deadline.sleep(POLL);
         }
+    }
+
+    private static boolean isInPauseOf(LayoutRow first, LayoutRow one) {
+        return (one.phase() == GrowthPhase.SEALED || one.phase() == GrowthPhase.SWITCHED)
+                && one.targetCount() == first.count()
+                && one.generation() == first.generation();
     }
 
     private LayoutRow layout(int partition, Deadline deadline) {
