@@ -6,6 +6,8 @@ public enum GrowthStep {
     BEGIN,
     /** A child drops a batch of the rows that it adopted in an earlier copy. */
     CLEAR,
+    /** A parent learns that its children have copied more pages, and may journal more. */
+    RENEW,
     /** A parent stops changing. */
     SEAL,
     /** A parent takes the new count, and hides its children's rows. */
@@ -14,8 +16,6 @@ public enum GrowthStep {
     OPEN,
     /** A parent drops a batch of its hidden rows and its journal. */
     PRUNE,
-    /** A parent learns that its children have copied more pages, and may journal more. */
-    RENEW,
     /** A partition leaves a copy that another has left. A parent accepts writes again. */
     ABANDON
 }
