@@ -2,6 +2,7 @@ package io.cyxcloud.runtime.wiring;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.StorageClass;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,7 +30,8 @@ import java.util.function.UnaryOperator;
 public final class PlacedChunkDirectory implements ChunkDirectory {
     private static final int CHUNKS_PER_QUERY_MAX = 1_000;
 
-    private final ClusterView cluster;
+    private final Supplier<ClusterMap> map;
+    private final BiFunction<ChunkId, StorageClass, PlacementChoice> placement;
     private final Metadata metadata;
     private final Runnable admission;
     private final UnaryOperator<StorageClass> fitting;
@@ -37,7 +41,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     /** Creates a directory that writes every class with exactly the scheme that it is given. */
     public PlacedChunkDirectory(ClusterView cluster, Metadata metadata) {
-        this(cluster, metadata, () -> {}, UnaryOperator.identity());
+        this(cluster::map, cluster::choose, metadata, () -> {}, UnaryOperator.identity());
     }
 
     /**
@@ -48,15 +52,22 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
      */
     public PlacedChunkDirectory(
             ClusterView cluster, Metadata metadata, int disksMin, Runnable admission) {
-        this(cluster, metadata, admission, requested -> fit(cluster, requested, disksMin));
+        this(
+                cluster::map,
+                cluster::choose,
+                metadata,
+                admission,
+                requested -> fit(cluster, requested, disksMin));
     }
 
-    private PlacedChunkDirectory(
-            ClusterView cluster,
+    PlacedChunkDirectory(
+            Supplier<ClusterMap> map,
+            BiFunction<ChunkId, StorageClass, PlacementChoice> placement,
             Metadata metadata,
             Runnable admission,
             UnaryOperator<StorageClass> fitting) {
-        this.cluster = cluster;
+        this.map = map;
+        this.placement = placement;
         this.metadata = metadata;
         this.admission = admission;
         this.fitting = fitting;
@@ -87,7 +98,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     @Override
     public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
         admission.run();
-        return switch (cluster.choose(chunk, storageClass)) {
+        return switch (placement.apply(chunk, storageClass)) {
             case PlacementChoice.Chosen(long epoch, var disks, var alternates, var limits) ->
                     new ChunkTarget(epoch, disks, alternates, limits);
             case PlacementChoice.TooFewDisks(String detail) ->
@@ -98,7 +109,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     /** Every small PUT asks, and the cost of a placement grows with the number of disks. */
     @Override
     public void requireWritable(StorageClass requested) {
-        Long epoch = cluster.map().epoch();
+        Long epoch = map.get().epoch();
         if (epoch.equals(writableEpochs.get(requested))) {
             admission.run();
         } else {
@@ -109,7 +120,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     @Override
     public List<DiskInfo> predict(ChunkId chunk, StorageClass storageClass) {
-        return cluster.choose(chunk, storageClass) instanceof PlacementChoice.Chosen chosen
+        return placement.apply(chunk, storageClass) instanceof PlacementChoice.Chosen chosen
                 ? chosen.disks()
                 : List.of();
     }
@@ -126,7 +137,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     @Override
     public ChunkDirectory staleOk() {
-        return new PlacedChunkDirectory(cluster, metadata.staleOk(), admission, fitting);
+        return new PlacedChunkDirectory(map, placement, metadata.staleOk(), admission, fitting);
     }
 
     @Override
@@ -141,6 +152,6 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     @Override
     public Optional<DiskInfo> disk(DiskId id) {
-        return cluster.map().disk(id);
+        return map.get().disk(id);
     }
 }
