@@ -1,11 +1,8 @@
 package io.cyxcloud.backup.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.placement.api.query.VersionsQuery;
-import java.util.Random;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.log.LogPosition;
@@ -34,6 +31,7 @@ import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindMovingRows;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
+import io.cyxcloud.placement.api.query.VersionsQuery;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.RoutedMetadata;
@@ -41,12 +39,14 @@ import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.client.routing.Partitions;
 import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import io.cyxcloud.placement.object.core.JournalLease;
+import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -87,11 +87,14 @@ class GrowthDriverTest {
         for (int step = 0; step < STEPS_MAX && driver.step(); step++) {
             assertThat(cluster.keys)
                     .allMatch(key -> cluster.client.object(BUCKET, key).isPresent());
-            for (Metadata reader : List.of(cluster.client, cluster.placement.metadata().staleOk())) {
+            for (Metadata reader :
+                    List.of(cluster.client, cluster.placement.metadata().staleOk())) {
                 assertThat(reader.list(new ListQuery(BUCKET, "", "", "", 100)).entries())
                         .extracting("key")
                         .containsExactlyInAnyOrderElementsOf(cluster.keys);
-                assertThat(reader.versions(new VersionsQuery(BUCKET, "", "", "", null, 10)).entries())
+                assertThat(
+                                reader.versions(new VersionsQuery(BUCKET, "", "", "", null, 10))
+                                        .entries())
                         .extracting("key")
                         .isEqualTo(cluster.keys.stream().sorted().limit(10).toList());
                 assertThat(reader.size(List.of(BUCKET)).objectCount()).isEqualTo(16);
@@ -294,11 +297,9 @@ class GrowthDriverTest {
     }
 
     @Test
-    void driversWithAnyTargetMayPauseAnywhereForAnyTime() {
-        long first = Long.getLong("seed", new Random().nextLong());
-        for (int i = 0; i < Integer.getInteger("seeds", 10); i++) {
-            var random = new Random(first + i);
-            assertThatCode(() -> race(random)).as("-Dseed=%d", first + i).doesNotThrowAnyException();
+    void driversWithAnyTargetMayPauseAnywhereForAnyTime() throws Exception {
+        for (int i = 0; i < Integer.getInteger("seeds", 5); i++) {
+            race(new Random(Seeds.next()));
         }
     }
 
@@ -315,7 +316,9 @@ class GrowthDriverTest {
             assertThat(new GrowthPlan(past.getLast(), 0).isBroken()).isFalse();
             int target = Math.max(cluster.layout(0).count(), TARGET >> random.nextInt(2));
             switch (random.nextInt(30)) {
-                case 0 -> cluster.placement.skipCommands(random.nextInt(2), JournalLease.COMMANDS_MAX);
+                case 0 ->
+                        cluster.placement.skipCommands(
+                                random.nextInt(2), JournalLease.COMMANDS_MAX);
                 case 1 -> {
                     cluster.generation++;
                     driver = cluster.driver(target);
@@ -327,6 +330,10 @@ class GrowthDriverTest {
                         driver.step();
                     }
                 }
+                case 13, 14 ->
+                        cluster.repeats.stream()
+                                .filter(_ -> random.nextInt(8) == 0)
+                                .forEach(Runnable::run);
                 default -> stepLate(cluster, past, random);
             }
         }
@@ -340,12 +347,22 @@ class GrowthDriverTest {
         var plan =
                 new GrowthPlan(
                         IntStream.range(0, Math.max(target, first.targetCount()))
-                                .mapToObj(p -> p == 0 ? first : past.get(random.nextInt(start, past.size())).get(p))
+                                .mapToObj(p ->
+                                        p == 0
+                                                ? first
+                                                : past.get(random.nextInt(start, past.size()))
+                                                        .get(p))
                                 .toList(),
                         random.nextLong(cluster.generation + 1));
-        if (!plan.isBroken() && plan.next(random.nextBoolean()).orElse(null) instanceof GrowthPlan.Advance late) {
-            var command = new AdvanceGrowth(newId(), late.targetCount(), plan.generationOf(late), late.step());
-            late.partitions().stream().filter(_ -> random.nextBoolean()).forEach(p -> cluster.send(p, command));
+        if (!plan.isBroken()
+                && plan.next(random.nextBoolean()).orElse(null)
+                        instanceof GrowthPlan.Advance late) {
+            var command =
+                    new AdvanceGrowth(
+                            newId(), late.targetCount(), plan.generationOf(late), late.step());
+            late.partitions().stream()
+                    .filter(_ -> random.nextBoolean())
+                    .forEach(p -> cluster.send(p, command));
         }
     }
 

@@ -46,7 +46,8 @@ final class MergedReads {
             ListQuery query,
             Deadline until) {
         Merged merged =
-                partitions.readAcross(until,
+                partitions.readAcross(
+                        until,
                         count -> list(count, queryFactory, query, until),
                         (pass, count) ->
                                 pass.parts.stream().allMatch(one -> one.partitionCount() == count));
@@ -125,7 +126,8 @@ final class MergedReads {
         IntFunction<VersionPageResponse> read =
                 p -> client.query(new ListVersions(p, query), VersionPageResponse.class, until);
         List<VersionPageResponse> responses =
-                partitions.readAcross(until,
+                partitions.readAcross(
+                        until,
                         count -> partitions.inEach(count, until, read),
                         (all, count) -> all.stream().allMatch(a -> a.partitionCount() == count));
         VersionPage page =
@@ -154,7 +156,8 @@ final class MergedReads {
     <A extends MetadataResponse> List<A> queryAllPartitions(
             IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
         IntFunction<A> read = p -> client.query(query.apply(p), responseType, until);
-        return partitions.readAcross(until, count -> partitions.inEach(count, until, read), (_, _) -> false);
+        return partitions.readAcross(
+                until, count -> partitions.inEach(count, until, read), (_, _) -> false);
     }
 
     private static <A> @Nullable DeletionId anyFence(

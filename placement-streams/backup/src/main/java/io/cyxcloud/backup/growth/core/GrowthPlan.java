@@ -110,8 +110,9 @@ public record GrowthPlan(List<LayoutRow> layouts, long logGeneration) {
     }
 
     /**
-     * Returns a step's generation. Only the first partition starts an attempt, and fixes its target.
-     * Other steps name the attempt that it had, so a late one cannot affect a later attempt.
+     * Returns a step's generation. Only the first partition starts an attempt, and fixes its
+     * target. Other steps name the attempt that it had, so a late one cannot affect a later
+     * attempt.
      */
     public long generationOf(Advance advance) {
         return switch (advance.step()) {

@@ -7,7 +7,8 @@ import io.cyxcloud.events.value.Bytes;
  *
  * @param count the partition count under which it owns keys; 0 until a child has all its rows
  * @param targetCount the count after the current growth, or else {@code count}
- * @param generation identifies the copy that it takes part in; rises with each attempt, and never falls
+ * @param generation identifies the copy that it takes part in; rises with each attempt, and never
+ *     falls
  * @param cursor the last key of the parent's store that was adopted or pruned; empty for none
  * @param offsetBase added to command offsets wherever they must rise for a key across a growth
  * @param rowCount the rows that a child has adopted, or a parent has pruned; only shows progress

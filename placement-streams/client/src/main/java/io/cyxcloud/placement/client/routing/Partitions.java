@@ -138,7 +138,8 @@ public final class Partitions {
      * Like {@link #across}, but never waits for a growth. A parent and its child may both return a
      * key, and then return the same rows.
      *
-     * @param reportsCount whether every partition has reported the pass's count, which saves a check
+     * @param reportsCount whether every partition has reported the pass's count, which saves a
+     *     check
      */
     public <T> T readAcross(
             Deadline deadline, IntFunction<T> underCount, BiPredicate<T, Integer> reportsCount) {
@@ -146,7 +147,9 @@ public final class Partitions {
     }
 
     private <T> T repeat(
-            Supplier<Coverage> check, IntFunction<T> underCount, BiPredicate<T, Integer> reportsCount) {
+            Supplier<Coverage> check,
+            IntFunction<T> underCount,
+            BiPredicate<T, Integer> reportsCount) {
         int count = objectCount();
         Coverage before = count == agreedCount ? new Coverage(count, false) : check.get();
         while (true) {

@@ -70,9 +70,9 @@ public record Listing<T>(List<Item<T>> items, boolean truncated, @Nullable Strin
     }
 
     /**
-     * Returns the first {@code itemsMax} items of the merged lists, without
-     * duplicates. Every truncated list must have been fetched with at least that limit, or must
-     * extend as far as the result.
+     * Returns the first {@code itemsMax} items of the merged lists, without duplicates. Every
+     * truncated list must have been fetched with at least that limit, or must extend as far as the
+     * result.
      */
     public static <T> Listing<T> merge(List<Listing<T>> lists, int itemsMax) {
         PriorityQueue<Cursor<T>> heads =

@@ -45,13 +45,21 @@ public final class LayoutDecider {
                     new LayoutRow(
                             GrowthPhase.SEALED,
                             layout.count(),
-                            target, generation, Bytes.EMPTY, base + offset + 1);
+                            target,
+                            generation,
+                            Bytes.EMPTY,
+                            base + offset + 1);
             case SWITCH ->
-                    new LayoutRow(GrowthPhase.SWITCHED, target, target, generation, Bytes.EMPTY, base);
+                    new LayoutRow(
+                            GrowthPhase.SWITCHED, target, target, generation, Bytes.EMPTY, base);
             case OPEN ->
                     new LayoutRow(
                             hidesRows(layout) ? GrowthPhase.PRUNING : GrowthPhase.STABLE,
-                            target, target, generation, Bytes.EMPTY, base);
+                            target,
+                            target,
+                            generation,
+                            Bytes.EMPTY,
+                            base);
             case ABANDON -> abandon(layout, command.generation());
             case PRUNE, RENEW -> layout;
         };
@@ -70,7 +78,8 @@ public final class LayoutDecider {
                     phase == GrowthPhase.STABLE
                             && target > layout.count()
                             && target % layout.count() == 0;
-            case CLEAR -> phase == GrowthPhase.CLEARING || (phase == GrowthPhase.ADOPTING && isLater);
+            case CLEAR ->
+                    phase == GrowthPhase.CLEARING || (phase == GrowthPhase.ADOPTING && isLater);
             case ABANDON -> isLater && layout.canAbandon();
             case RENEW, SEAL -> isCurrent && phase == GrowthPhase.COPYING;
             case SWITCH -> isCurrent && phase == GrowthPhase.SEALED;
