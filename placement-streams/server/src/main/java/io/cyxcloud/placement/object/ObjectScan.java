@@ -308,9 +308,8 @@ public final class ObjectScan {
     }
 
     /**
-     * A scan over a key range that opens a new iterator after each common prefix. It stops after
-     * about {@code rowsMax} rows, but only between two object keys, so that every page makes
-     * progress.
+     * A scan over a key range that seeks past each common prefix. It stops after about {@code
+     * rowsMax} rows, but only between two object keys, so that every page makes progress.
      */
     private final class RangeScan<T> {
         private final Function<String, @Nullable String> commonPrefix;
@@ -360,12 +359,7 @@ public final class ObjectScan {
             if (itemsMax == 0) {
                 return new Listing<>(List.of(), false);
             }
-            Bytes next = from;
-            while (next != null) {
-                seek = null;
-                rows.scan(next, end, this::visit);
-                next = seek;
-            }
+            rows.scanSeeking(from, end, this::visit, () -> seek);
             return new Listing<>(items, truncated, scannedUpTo);
         }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.state.StoreBuilder;
@@ -46,12 +47,20 @@ public final class CoalescingStore
     private static final ThreadLocal<Set<CoalescingStore>> DIRTY =
             ThreadLocal.withInitial(LinkedHashSet::new);
 
+    /** The store below the wrappers of Kafka Streams, whose iterators cannot seek. */
+    private final KeyValueStore<Bytes, byte[]> innermost;
+
     private Set<Bytes> written = new HashSet<>();
     private volatile NavigableMap<Bytes, byte[]> buffered = new ConcurrentSkipListMap<>();
     private long bytes;
 
     CoalescingStore(KeyValueStore<Bytes, byte[]> delegate) {
         super(delegate);
+        StateStore inner = delegate;
+        while (inner instanceof WrappedStateStore<?, ?, ?> wrapper) {
+            inner = wrapper.wrapped();
+        }
+        innermost = inner instanceof BytesStore own ? own : delegate;
     }
 
     @Override
@@ -89,7 +98,7 @@ public final class CoalescingStore
     /** Both bounds are required, and {@code from} must not exceed {@code to}. */
     @Override
     public KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to) {
-        return new OverlayIterator(bufferedIn(from, to), wrapped().range(from, to));
+        return new OverlayIterator(bufferedIn(from, to), innermost.range(from, to));
     }
 
     /** Both bounds are required, and {@code from} must not exceed {@code to}. */
@@ -148,7 +157,12 @@ public final class CoalescingStore
     }
 
     private record OverlayIterator(Map<Bytes, byte[]> newer, KeyValueIterator<Bytes, byte[]> rows)
-            implements KeyValueIterator<Bytes, byte[]> {
+            implements KeyValueIterator<Bytes, byte[]>, Seekable {
+        @Override
+        public boolean trySeek(Bytes key) {
+            return rows instanceof Seekable seekable && seekable.trySeek(key);
+        }
+
         @Override
         public boolean hasNext() {
             return rows.hasNext();

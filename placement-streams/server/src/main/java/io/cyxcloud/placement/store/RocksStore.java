@@ -429,7 +429,7 @@ public final class RocksStore implements AutoCloseable {
      * Moves only when the caller asks for another row, because a move may pass many tombstones. The
      * bound keeps it from passing those beyond the range, such as the head of the next queue.
      */
-    private final class Range implements KeyValueIterator<Bytes, byte[]> {
+    private final class Range implements KeyValueIterator<Bytes, byte[]>, Seekable {
         private final ReadOptions reading = new ReadOptions();
         private final Slice bound;
         private final RocksIterator rows;
@@ -463,6 +463,14 @@ public final class RocksStore implements AutoCloseable {
                 run(this::advance);
             }
             return ahead != null;
+        }
+
+        @Override
+        public boolean trySeek(Bytes key) {
+            position = key.get();
+            started = false;
+            ahead = null;
+            return true;
         }
 
         private void advance() throws RocksDBException {

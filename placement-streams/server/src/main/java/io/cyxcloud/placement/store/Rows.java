@@ -14,6 +14,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueIterator;
@@ -200,17 +201,45 @@ public final class Rows {
 
     /** Like {@link #scan}, but ignores {@link #setHidden}. */
     public void scanWithHidden(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
-        if (from.compareTo(end) >= 0) {
-            return;
-        }
-        try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, end)) {
-            while (rows.hasNext()) {
-                KeyValue<Bytes, byte[]> row = rows.next();
-                if (row.key.compareTo(end) >= 0 || !visitor.test(row.key, row.value)) {
-                    return;
-                }
+        visit(from, end, visitor, () -> null);
+    }
+
+    /** Like {@link #scan}, but when the visitor stops, continues at a later key if there is one. */
+    public void scanSeeking(
+            Bytes from,
+            Bytes end,
+            BiPredicate<Bytes, byte[]> visitor,
+            Supplier<@Nullable Bytes> resumeAt) {
+        visit(from, end, skippingHidden(visitor), resumeAt);
+    }
+
+    private void visit(
+            Bytes from,
+            Bytes end,
+            BiPredicate<Bytes, byte[]> visitor,
+            Supplier<@Nullable Bytes> resumeAt) {
+        for (Bytes start = from; start.compareTo(end) < 0; ) {
+            try (KeyValueIterator<Bytes, byte[]> rows = store.range(start, end)) {
+                do {
+                    Bytes next = isStopped(rows, end, visitor) ? resumeAt.get() : null;
+                    start = next == null ? end : next;
+                } while (start.compareTo(end) < 0
+                        && rows instanceof Seekable seekable
+                        && seekable.trySeek(start));
             }
         }
+    }
+
+    /** Visits rows, and returns whether the visitor has stopped before their end. */
+    private static boolean isStopped(
+            KeyValueIterator<Bytes, byte[]> rows, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
+        while (rows.hasNext()) {
+            KeyValue<Bytes, byte[]> row = rows.next();
+            if (row.key.compareTo(end) < 0 && !visitor.test(row.key, row.value)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

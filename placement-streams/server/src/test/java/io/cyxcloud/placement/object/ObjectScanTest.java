@@ -19,11 +19,24 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.object.core.ObjectDecider;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
+import io.cyxcloud.placement.store.CoalescingStore;
 import io.cyxcloud.placement.store.Rows;
+import io.cyxcloud.placement.store.StandaloneRocksStore;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * Verifies that a listing's cost grows with its result size, not with the number of stored
@@ -142,6 +155,40 @@ class ObjectScanTest {
                         new Always()));
         assertThat(store.rowsRead() - before).isLessThan(10);
     }
+
+    @Test
+    void aPageOfCommonPrefixesReadsEachBlockOnce(@TempDir Path directory) throws RocksDBException {
+        var rocks = new StandaloneRocksStore(directory.resolve("rows"));
+        // The counters belong to the thread, so any database shows them.
+        try (RocksDB meter = RocksDB.open(directory.resolve("meter").toString())) {
+            List<String> prefixes = IntStream.range(100, 600).mapToObj(i -> i + "/").toList();
+            for (String name : List.of("a", "b")) {
+                prefixes.forEach(prefix ->
+                        rocks.put(ObjectKeys.object(Given.BUCKET, prefix + name), new byte[0]));
+                rocks.flush();
+            }
+            var builder =
+                    Stores.keyValueStoreBuilder(
+                            new Existing(rocks, "rows", "test"),
+                            Serdes.Bytes(),
+                            Serdes.ByteArray());
+            Rows rows = new Rows(new CoalescingStore.Builder(builder).build());
+            meter.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            meter.getPerfContext().reset();
+
+            var page =
+                    new ObjectScan(rows, 1)
+                            .objects(new ListQuery(Given.BUCKET, "", "/", "", 1_000));
+
+            assertThat(page.items()).map(item -> item.key()).isEqualTo(prefixes);
+            assertThat(meter.getPerfContext().getBlockCacheHitCount()).isLessThan(50);
+        } finally {
+            rocks.discard();
+        }
+    }
+
+    private record Existing(KeyValueStore<Bytes, byte[]> get, String name, String metricsScope)
+            implements KeyValueBytesStoreSupplier {}
 
     private static String key(int number) {
         return "%d/%02d".formatted(number * 2 / KEYS, number);
