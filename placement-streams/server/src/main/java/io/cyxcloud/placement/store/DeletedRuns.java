@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.store;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,8 +28,9 @@ final class DeletedRuns {
      * No row lies strictly between two keys.
      *
      * @param isBlocked whether a search before the run gave up, which is not worth repeating
+     * @param weight the number of searches that have extended it
      */
-    private record Run(Bytes after, Bytes before, boolean isBlocked, long sequence) {}
+    private record Run(Bytes after, Bytes before, boolean isBlocked, long sequence, long weight) {}
 
     /** By {@link Run#after}. A key can lie only in the last run that begins before it. */
     private final NavigableMap<Bytes, Run> runs;
@@ -53,7 +53,7 @@ final class DeletedRuns {
         }
         NavigableMap<Bytes, Run> next = new TreeMap<>(runs);
         next.remove(run.after);
-        next.put(key, new Run(key, run.before, false, run.sequence));
+        next.put(key, new Run(key, run.before, false, run.sequence, run.weight));
         return new DeletedRuns(next);
     }
 
@@ -61,7 +61,7 @@ final class DeletedRuns {
      * Adds the run that ends with a deleted key. It absorbs earlier runs without searching them
      * again. No row may be written during the call.
      *
-     * @param sequence higher with each call; the run with the lowest is forgotten first
+     * @param sequence higher with each call
      */
     DeletedRuns withDeleted(Bytes key, long sequence, Search search) {
         if (endOf(key) != null) {
@@ -70,6 +70,7 @@ final class DeletedRuns {
         NavigableMap<Bytes, Run> next = new TreeMap<>(runs);
         Bytes after = key;
         boolean isBlocked = false;
+        long weight = 1;
         while (!isBlocked) {
             Run run = previous(after);
             Bytes from = run == null ? NO_ROW : run.before;
@@ -80,15 +81,20 @@ final class DeletedRuns {
                 next.remove(run.after);
                 after = run.after;
                 isBlocked = run.isBlocked;
+                weight += run.weight;
             } else {
                 after = row;
                 break;
             }
         }
-        next.put(after, new Run(after, StoreKeys.next(key), isBlocked, sequence));
+        next.put(after, new Run(after, StoreKeys.next(key), isBlocked, sequence, weight));
         if (next.size() > RUNS_MAX) {
-            next.remove(
-                    Collections.min(next.values(), Comparator.comparingLong(Run::sequence)).after);
+            // Scattered deletions must displace neither a long run nor one that has just begun.
+            next.values().stream()
+                    .sorted(Comparator.comparingLong(Run::sequence))
+                    .limit(RUNS_MAX / 2)
+                    .min(Comparator.comparingLong(Run::weight))
+                    .ifPresent(run -> next.remove(run.after));
         }
         return new DeletedRuns(next);
     }

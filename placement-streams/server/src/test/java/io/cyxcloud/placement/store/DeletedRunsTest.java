@@ -38,6 +38,9 @@ class DeletedRunsTest {
                 int first = 1 + batch / 16 * 4_000 + batch % 4 * 1_000 + batch / 4 % 4 * 250;
                 IntStream.range(first, first + 250).forEach(i -> store.put(key(i).get(), null));
             }
+            for (int i = 2 * count; i < 3 * count; i++) { // Each of these leaves a run of one row.
+                store.put(key(i).get(), i % 2 == 0 ? new byte[0] : null);
+            }
             meter.setPerfLevel(PerfLevel.ENABLE_COUNT);
             meter.getPerfContext().reset();
 
