@@ -40,6 +40,11 @@ final class DurableStore {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
 
+    /** Runs a compaction to its end. The calling thread may take snapshots meanwhile. */
+    interface Compactor {
+        void run(Runnable compaction) throws InterruptedException;
+    }
+
     private final StoreDirectory directory;
     private final String task;
     private final String topicId;
@@ -169,7 +174,8 @@ final class DurableStore {
      *
      * @return false if the store closed first, or its transaction did not commit
      */
-    boolean compact(Changelogs changelogs) throws IOException, InterruptedException {
+    boolean compact(Changelogs changelogs, Compactor compactor)
+            throws IOException, InterruptedException {
         requireSpace(store.rows().sizeBytes());
         Compaction started = new Compaction(store.position().next(), System.currentTimeMillis());
         Compaction previous = compaction;
@@ -177,7 +183,8 @@ final class DurableStore {
         try {
             List<KeyRange> ranges = unerased.take();
             boolean isFinal = ranges.isEmpty() || awaitTransactionEnd(changelogs);
-            store.rows().compact(store.rows().sizeBytes() < SMALL_BYTES ? EVERYTHING : ranges);
+            boolean isSmall = store.rows().sizeBytes() < SMALL_BYTES;
+            compactor.run(() -> store.rows().compact(isSmall ? EVERYTHING : ranges));
             if (isFinal) {
                 unerased.onErased();
             }
@@ -237,11 +244,11 @@ final class DurableStore {
     }
 
     /** Compacts a range whose deleted rows slow scans down, if there is one. */
-    void compactSlowGap() throws IOException {
+    void compactSlowGap(Compactor compactor) throws IOException, InterruptedException {
         Optional<KeyRange> gap = store.rows().takeSlowGap();
         if (gap.isPresent()) {
             requireSpace(store.rows().sizeBytes());
-            store.rows().compact(List.of(gap.get()));
+            compactor.run(() -> store.rows().compact(List.of(gap.get())));
         }
     }
 

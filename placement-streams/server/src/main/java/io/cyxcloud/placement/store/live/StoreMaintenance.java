@@ -8,6 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
@@ -28,6 +33,9 @@ final class StoreMaintenance {
     /** A purge fails if a store makes no progress for this long. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Each snapshot adds a file to level 0, which may have to wait for the compaction. */
+    private static final Duration COMPACTING_SNAPSHOT_PAUSE = Duration.ofSeconds(10);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
 
@@ -35,8 +43,10 @@ final class StoreMaintenance {
     private final StoreContext context;
     private final BooleanSupplier isSettled;
     private final ReentrantLock turn = new ReentrantLock(true);
+    private final DurableStore.Compactor compactor =
+            compaction -> snapshotDuring(compaction, COMPACTING_SNAPSHOT_PAUSE);
 
-    // confined to the thread that calls step()
+    // guarded by turn
     private final Map<DurableStore, StoreSchedule> schedules = new WeakHashMap<>();
     private final Set<StoreSlot> failing = new HashSet<>();
 
@@ -52,7 +62,7 @@ final class StoreMaintenance {
         this.isSettled = isSettled;
     }
 
-    /** Does the work that is due. Always call it on the same thread. */
+    /** Does the work that is due. */
     void step() throws InterruptedException {
         for (StoreSlot slot : slots) {
             turn.lockInterruptibly();
@@ -89,9 +99,7 @@ final class StoreMaintenance {
     /** Returns whether a snapshot was taken. */
     private boolean maintain(DurableStore durable) throws IOException, InterruptedException {
         long nowMs = System.currentTimeMillis();
-        StoreSchedule schedule =
-                schedules.computeIfAbsent(
-                        durable, _ -> new StoreSchedule(context.settings().retention(), nowMs));
+        StoreSchedule schedule = schedule(durable, nowMs);
         OpenStore store = durable.store();
         long growthBytes = store.growthBytes();
         Snapshot.Compaction last = durable.lastCompaction();
@@ -100,19 +108,60 @@ final class StoreMaintenance {
                         nowMs, growthBytes, store.rows().sizeBytes(), last.timeMs())) {
             boolean isDone = false;
             try {
-                isDone = durable.compact(context.changelogs());
+                isDone = durable.compact(context.changelogs(), compactor);
                 return isDone;
             } finally {
                 schedule.onCompaction(nowMs, System.currentTimeMillis(), growthBytes, isDone);
             }
         }
-        if (durable.isAheadOfSnapshot()
-                && schedule.isSnapshotDue(nowMs, growthBytes, store.rows().sizeBytes())) {
-            schedule.onSnapshot(nowMs, growthBytes);
-            return durable.snapshot();
+        if (snapshotIfDue(durable)) {
+            return true;
         }
-        durable.compactSlowGap();
+        durable.compactSlowGap(compactor);
         return false;
+    }
+
+    private StoreSchedule schedule(DurableStore durable, long nowMs) {
+        return schedules.computeIfAbsent(
+                durable, _ -> new StoreSchedule(context.settings().retention(), nowMs));
+    }
+
+    private boolean snapshotIfDue(DurableStore durable) throws IOException, InterruptedException {
+        long nowMs = System.currentTimeMillis();
+        StoreSchedule schedule = schedule(durable, nowMs);
+        long growthBytes = durable.store().growthBytes();
+        if (!durable.isAheadOfSnapshot()
+                || !schedule.isSnapshotDue(
+                        nowMs, growthBytes, durable.store().rows().sizeBytes())) {
+            return false;
+        }
+        schedule.onSnapshot(nowMs, growthBytes);
+        return durable.snapshot();
+    }
+
+    /** A compaction takes longer as its store grows, but the tails to restore must not grow. */
+    void snapshotDuring(Runnable compaction, Duration pause) throws InterruptedException {
+        try (ExecutorService thread =
+                Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().daemon().name("store-compaction").factory())) {
+            Future<?> result = thread.submit(compaction);
+            thread.shutdown();
+            while (!thread.awaitTermination(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+                for (StoreSlot slot : slots) {
+                    DurableStore store = slot.current();
+                    try {
+                        var _ = store != null && snapshotIfDue(store);
+                    } catch (IOException | RuntimeException e) {
+                        reportFailure(slot, store, e);
+                    }
+                }
+            }
+            result.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new IllegalStateException(e);
+        }
     }
 
     private void purge(StoreSlot slot) throws IOException, InterruptedException {
@@ -156,7 +205,7 @@ final class StoreMaintenance {
     private boolean compact(DurableStore store) throws IOException, InterruptedException {
         turn.lockInterruptibly();
         try {
-            return store.compact(context.changelogs());
+            return store.compact(context.changelogs(), compactor);
         } catch (IOException | RuntimeException e) {
             if (store.isClosed()) {
                 return false;

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.store.live;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.utils.Bytes;
@@ -51,6 +53,7 @@ class LiveStoresTest {
     private final List<Write> transaction = new ArrayList<>();
     @TempDir private Path directory;
     private Path stateDir;
+    private StoreSettings settings;
     private LiveStores stores;
     private StoreSlot slot;
     private OpenStore store;
@@ -382,7 +385,7 @@ class LiveStoresTest {
 
     private void startInstance(Path state) {
         stateDir = state;
-        StoreSettings settings =
+        settings =
                 new StoreSettings(
                         state,
                         "application",
@@ -553,7 +556,12 @@ class LiveStoresTest {
         assertThat(filesContaining(needle)).isNotEmpty();
         Set<Path> before = store.rows().tableFiles();
 
-        assertThat(durable().compact(changelog)).isTrue();
+        DurableStore.Compactor afterSnapshot =
+                compaction -> {
+                    assertThatCode(durable()::snapshot).doesNotThrowAnyException();
+                    compaction.run();
+                };
+        assertThat(durable().compact(changelog, afterSnapshot)).isTrue();
 
         assertThat(filesContaining(needle)).isEmpty();
         assertThat(before)
@@ -561,5 +569,20 @@ class LiveStoresTest {
                 .filteredOn(Files::notExists)
                 .hasSizeLessThanOrEqualTo(2);
         assertThat(slot.directory().snapshot().orElseThrow().unerased()).isEmpty();
+    }
+
+    @Test
+    void writesDuringALongCompactionLeaveNoTailToRestore() throws Exception {
+        var context =
+                new StoreContext(settings, changelog, changelog, losses::add, new Semaphore(1));
+        Runnable compaction =
+                () -> {
+                    write("a", "x".repeat((int) StoreSchedule.SNAPSHOT_GROWTH_BYTES));
+                    awaitCondition(() -> !durable().isAheadOfSnapshot());
+                };
+        new StoreMaintenance(List.of(slot), context, () -> true)
+                .snapshotDuring(compaction, Duration.ofMillis(50));
+
+        assertThat(crash()).isZero();
     }
 }
