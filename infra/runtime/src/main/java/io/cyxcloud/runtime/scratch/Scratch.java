@@ -74,7 +74,7 @@ public final class Scratch implements AutoCloseable {
                     heap.put(key, KeyValue.pair(key, value));
                     heapBytesLeft -= ROW_OVERHEAD_BYTES + key.get().length + value.length;
                     if (heapBytesLeft < 0) {
-                        store = new StandaloneRocksStore(open().resolve("tables"));
+                        store = StandaloneRocksStore.small(open().resolve("tables"));
                         store.putAll(List.copyOf(heap.values()));
                         heap.clear();
                     }

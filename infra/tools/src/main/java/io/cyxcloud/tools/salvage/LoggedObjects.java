@@ -181,7 +181,7 @@ final class LoggedObjects {
         AggregateKind kind = AggregateKind.of(table);
         Path directory = scratch.directory().resolve(kind.store() + "-" + partition);
         opened.add(() -> DirectoryTree.delete(directory));
-        StandaloneRocksStore store = new StandaloneRocksStore(directory);
+        StandaloneRocksStore store = StandaloneRocksStore.small(directory);
         opened.add(store::discard);
         for (StoreImage image : plan.stores()) {
             if (image.store().equals(kind.store()) && image.partition() == partition) {

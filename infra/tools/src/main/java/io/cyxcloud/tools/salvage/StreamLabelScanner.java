@@ -68,6 +68,18 @@ final class StreamLabelScanner {
     /** Each thread may hold the index of a pack, of up to 16 MiB. */
     private static final int PARALLELISM = 2;
 
+    /** Reads share 64 MiB, and wait for it however slow the disks are. */
+    private static final IngestConfig READS =
+            new IngestConfig(
+                    IngestConfig.DEFAULT.chunks(),
+                    0,
+                    64 << 20,
+                    IngestConfig.DEFAULT.stripesInFlightMax(),
+                    IngestConfig.DEFAULT.coresMax(),
+                    Integer.MAX_VALUE,
+                    IngestConfig.DEFAULT.hedgeDelayMinMs(),
+                    IngestConfig.DEFAULT.hedgeDelayMaxMs());
+
     private final OfflineDisks disks;
     private final ChunkDirectory directory;
     private final DataPath path;
@@ -93,14 +105,7 @@ final class StreamLabelScanner {
                 disks.directory(stream ->
                         readings.find(stream.value())
                                 .orElse(new Reading(0, StorageClass.STANDARD)));
-        this.path =
-                new DataPath(
-                        IngestConfig.DEFAULT,
-                        directory,
-                        disks,
-                        keys,
-                        DataPathLog.none(),
-                        "salvage");
+        this.path = new DataPath(READS, directory, disks, keys, DataPathLog.none(), "salvage");
         this.progress = progress;
     }
 

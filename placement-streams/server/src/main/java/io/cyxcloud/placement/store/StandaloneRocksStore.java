@@ -32,6 +32,10 @@ public final class StandaloneRocksStore implements BytesStore {
     private static final int FILES_BEFORE_COMPACTION = 8;
     private static final int OPEN_FILES_MAX = 256;
     private static final long CACHE_BYTES = 32L << 20;
+    private static final long SMALL_BYTES = 8L << 20;
+
+    /** A compaction holds this much of each input file. RocksDB's default is 2 MiB. */
+    private static final long READAHEAD_BYTES = 256L << 10;
 
     /**
      * Small enough for the rows to stay in a core's own cache and to be dropped before the next
@@ -42,7 +46,7 @@ public final class StandaloneRocksStore implements BytesStore {
     private static final long RECENT_BYTES_MAX = 16L << 20;
 
     private final String name;
-    private final LRUCache cache = new LRUCache(CACHE_BYTES);
+    private final LRUCache cache;
     private final BloomFilter filter = new BloomFilter(BoundedRocksDb.FILTER_BITS_PER_KEY);
     private final RocksStore db;
     private final BlockedBloomFilter writtenKeys = new BlockedBloomFilter();
@@ -63,14 +67,21 @@ public final class StandaloneRocksStore implements BytesStore {
      * @throws IllegalStateException if the directory exists or cannot be created
      */
     public StandaloneRocksStore(Path directory) {
+        this(directory, WRITE_BUFFER_BYTES, CACHE_BYTES);
+    }
+
+    private StandaloneRocksStore(Path directory, long writeBufferBytes, long cacheBytes) {
         if (Files.exists(directory)) {
             throw new IllegalStateException(directory + " already exists");
         }
         this.name = String.valueOf(directory.getFileName());
+        this.cache = new LRUCache(cacheBytes);
         Options options =
                 new Options()
                         .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
-                        .setWriteBufferSize(WRITE_BUFFER_BYTES)
+                        .setWriteBufferSize(writeBufferBytes)
+                        .setMaxBytesForLevelBase(2 * FILES_BEFORE_COMPACTION * writeBufferBytes)
+                        .setCompactionReadaheadSize(READAHEAD_BYTES)
                         .setMaxOpenFiles(OPEN_FILES_MAX)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(BoundedRocksDb.BUFFER_FILTER_SHARE)
@@ -86,6 +97,17 @@ public final class StandaloneRocksStore implements BytesStore {
                                         .setPartitionFilters(true)
                                         .setFilterPolicy(filter));
         db = new RocksStore(directory, options);
+    }
+
+    /** Creates a store with 24 MiB of write buffers and cache, for rows that are mostly scanned. */
+    public static StandaloneRocksStore small(Path directory) {
+        return new StandaloneRocksStore(directory, SMALL_BYTES, SMALL_BYTES);
+    }
+
+    long nativeBytes() {
+        return cache.getUsage()
+                + db.property("rocksdb.size-all-mem-tables")
+                + db.property("rocksdb.estimate-table-readers-mem");
     }
 
     /** Returns the number of puts and deletes so far. */

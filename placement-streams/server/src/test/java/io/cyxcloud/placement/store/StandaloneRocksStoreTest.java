@@ -81,4 +81,21 @@ class StandaloneRocksStoreTest {
         }
         return found;
     }
+
+    @Test
+    void aSmallStoreKeepsFewOfItsRowsInMemory(@TempDir Path parent) {
+        var store = StandaloneRocksStore.small(parent.resolve("rows"));
+        try {
+            for (int i = 0; i < 40_000; i++) {
+                store.put(new KeyBuilder('t').number(i).key(), new byte[1_000]);
+            }
+            store.flush();
+            try (var all = store.all()) {
+                all.forEachRemaining(row -> assertThat(row.value).hasSize(1_000));
+            }
+            assertThat(store.nativeBytes()).isLessThan(30 << 20);
+        } finally {
+            store.discard();
+        }
+    }
 }
