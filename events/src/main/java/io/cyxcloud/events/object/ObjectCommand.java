@@ -696,9 +696,19 @@ public sealed interface ObjectCommand {
      *
      * @param backedUpMs log time up to which the backup has all relocations, Unix ms; 0 if unknown
      * @param purgedOffset the purges up to this offset are complete; -1 for none
+     * @param revoked the streams whose writers lose their leases
      */
-    record AdvancePurge(CommandId commandId, long backedUpMs, long purgedOffset)
-            implements ObjectCommand {}
+    record AdvancePurge(
+            CommandId commandId, long backedUpMs, long purgedOffset, List<StreamId> revoked)
+            implements ObjectCommand {
+        public AdvancePurge {
+            revoked = List.copyOf(revoked);
+        }
+
+        public AdvancePurge(CommandId commandId, long backedUpMs, long purgedOffset) {
+            this(commandId, backedUpMs, purgedOffset, List.of());
+        }
+    }
 
     /** Commands about a snapshot or fork of the bucket. */
     sealed interface ForClone extends ForBucket {

@@ -49,6 +49,6 @@ public sealed interface PurgeEvent {
     /** An operator lets the running pass delete the shards that are kept for a salvage. */
     record LostWritesForgotten() implements PurgeEvent {}
 
-    /** The metadata of a recovered log has a record of every shard on the disks. */
+    /** The disks no longer hold writes that the recovery of a log has lost. */
     record DisksSearched(String log) implements PurgeEvent {}
 }

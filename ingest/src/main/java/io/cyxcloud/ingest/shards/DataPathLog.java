@@ -6,7 +6,6 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,16 +13,6 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe.
  */
 public interface DataPathLog {
-    /**
-     * A write fails unless its placement is in the log this soon after its shards were sent. Shards
-     * that stay unplaced for longer therefore belong to no write that can still succeed. It is the
-     * time after which an append fails anyway.
-     */
-    Duration PLACEMENT_DELAY_MAX =
-            EventLog.Limits.LOW_LATENCY
-                    .deliveryMax()
-                    .plus(EventLog.Limits.LOW_LATENCY.blockMax().multipliedBy(2));
-
     CompletableFuture<?> append(PlacementEvent event);
 
     CompletableFuture<?> append(ShardEvent event);

@@ -2,7 +2,6 @@ package io.cyxcloud.ingest.write;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
-import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -11,7 +10,6 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.error.IngestException;
-import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.io.InterruptedIOException;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +55,6 @@ final class ChunkPush {
     private final List<SentStripe> inFlight = new ArrayList<>();
     private @Nullable AlternateDisks alternates;
     private int stripeCount;
-    private long sentNs;
-    private long sentMs;
 
     /** The cells that the writer is waiting for every disk to consume; 0 if it is not waiting. */
     private int awaitedCount;
@@ -149,22 +144,7 @@ final class ChunkPush {
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
-        var _ =
-                parts.log()
-                        .append(placement)
-                        .whenComplete((_, e) -> onPlaced(e != null ? e : failureIfLate()));
-    }
-
-    /** Only the wall clock counts the time for which the machine was suspended. */
-    private synchronized @Nullable Throwable failureIfLate() {
-        long delayMs =
-                Math.max(
-                        (System.nanoTime() - sentNs) / 1_000_000,
-                        System.currentTimeMillis() - sentMs);
-        return delayMs < DataPathLog.PLACEMENT_DELAY_MAX.toMillis()
-                ? null
-                : new LogUnavailableException(
-                        "the placement reached the log too late", new TimeoutException());
+        var _ = parts.log().append(placement).whenComplete((_, e) -> onPlaced(e));
     }
 
     /** Returns whether {@link #awaitQuorum} would not block. */
@@ -279,8 +259,6 @@ final class ChunkPush {
     private synchronized @Nullable ShardPush[] begin(SentStripe sent) {
         throwIfFailed();
         stripeCount++;
-        sentNs = System.nanoTime();
-        sentMs = System.currentTimeMillis();
         inFlight.add(sent);
         for (ShardPush push : pushes) {
             if (push != null) {

@@ -30,7 +30,7 @@ final class PassQueue implements AutoCloseable {
     }
 
     /** The first pass runs this long between successors, which is enough to finish normally. */
-    static final long TURN_NS = 2 * LostWrites.GRACE_NS;
+    static final long TURN_NS = 3 * LostWrites.GRACE_NS;
 
     private final Duration deadline;
     private final Pass first;

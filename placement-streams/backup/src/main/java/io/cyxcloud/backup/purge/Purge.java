@@ -44,11 +44,11 @@ final class Purge implements PassQueue.Pass {
         LATE_FILES,
         /** Disks delete the replaced backup files, and any pack that was written late. */
         FILES,
-        /** Disks delete unplaced streams. After a recovery, the stages from here can take days. */
+        /** After a recovery, disks delete uncommitted streams. That can take days. */
         UNPLACED,
-        /** After a recovery, the disks are searched for shards without a record. */
+        /** The disks are searched for shards without a record. */
         SEARCH,
-        /** Disks delete the shards that they reported during the search. */
+        /** Disks delete unplaced streams, including those reported during the search. */
         REPORTED,
         /** The object partitions drop the completed purges. */
         COMPLETION,
@@ -117,7 +117,7 @@ final class Purge implements PassQueue.Pass {
             Optional<String> waitingFor =
                     switch (stage) {
                         case HISTORY -> dropExpiredHistory();
-                        case SHARDS, UNPLACED -> awaitShards(leader);
+                        case SHARDS -> awaitShards(leader);
                         case LOG -> replaceLog(leader);
                         case SEGMENTS -> awaitSegments();
                         case STORES -> awaitStores();
@@ -129,18 +129,16 @@ final class Purge implements PassQueue.Pass {
                                 System.nanoTime() - beganNs < PackStore.HOLD_MAX.toNanos()
                                         ? Optional.of("packs that are still being written")
                                         : awaitShards(leader);
-                        case SEARCH ->
-                                mayHaveLostWrites
-                                        ? lost.search(context.map().get())
-                                        : Optional.empty();
-                        case REPORTED ->
-                                mayHaveLostWrites ? awaitReported(leader) : Optional.empty();
+                        case UNPLACED -> mayHaveLostWrites ? awaitShards(leader) : Optional.empty();
+                        case SEARCH -> lost.search(context.map().get());
+                        case REPORTED -> awaitReported(leader);
                         case COMPLETION -> complete();
                         case DONE -> Optional.empty();
                     };
             if (waitingFor.isPresent()) {
                 return waitingFor;
             }
+            remnants = null;
             stage = STAGES.get(STAGES.indexOf(stage) + 1);
         }
         return Optional.empty();
@@ -189,17 +187,13 @@ final class Purge implements PassQueue.Pass {
         if (remnants == null) {
             remnants = new RemnantWait(context, purgeMs, leaseMs, isLate ? lost : null);
         }
-        Optional<String> waitingFor = remnants.poll(leader);
-        if (waitingFor.isEmpty()) {
-            remnants = null;
-        }
-        return waitingFor;
+        return remnants.poll(leader, mayHaveLostWrites);
     }
 
     private Optional<String> awaitReported(CheckpointLeader leader)
             throws IOException, InterruptedException {
         Optional<String> waitingFor = awaitShards(leader);
-        if (waitingFor.isEmpty() && !lost.hasUnrecordedCopies()) {
+        if (waitingFor.isEmpty() && mayHaveLostWrites) {
             var _ =
                     PurgeContext.append(
                             context.log(), new DisksSearched(leader.intactLog().toString()));

@@ -10,17 +10,15 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.shardstore.reconcile.MetadataInventory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 
@@ -36,7 +34,7 @@ record PurgeContext(
         PurgeClient metadata,
         Supplier<ClusterMap> map,
         ShardClient shards,
-        Function<DiskId, MetadataInventory.Source> records,
+        Supplier<Metadata> objects,
         long leaseMs) {
     private static final byte[] KEY = RecordKeys.ofText("purge");
 

@@ -11,7 +11,6 @@ import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -198,7 +197,7 @@ public final class PurgeTask implements LeaderTask {
                 PurgeClient.connect(List.of(own), TlsSection.files(config.tls()), QUERY_DEADLINE),
                 () -> process.cluster().map(),
                 shards,
-                disk -> new MetadataShardSource(() -> process.metadata(config), disk),
+                () -> process.metadata(config),
                 config.ingest().lease().toMillis());
     }
 }

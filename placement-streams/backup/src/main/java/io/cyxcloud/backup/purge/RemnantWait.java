@@ -63,25 +63,31 @@ final class RemnantWait {
         this.partitionCount = context.log().partitionCount(Topics.PLACEMENTS);
     }
 
-    /** Returns what is still awaited, or empty when the wait is over. */
-    Optional<String> poll(CheckpointLeader leader) throws IOException, InterruptedException {
+    /**
+     * Returns what is still awaited, or empty when the wait is over.
+     *
+     * @param needsConsent whether unplaced streams may be acknowledged writes that a recovery lost
+     */
+    Optional<String> poll(CheckpointLeader leader, boolean needsConsent)
+            throws IOException, InterruptedException {
         ClusterMap map = context.map().get();
-        long queriedNs = System.nanoTime();
         recheck(map);
         scan(map);
-        if (lost != null) {
-            lost.onRemnants(remnants.values(), queriedNs);
-        }
         if (remnants.values().stream().anyMatch(one -> one.kind() == RemnantKind.RETAINED)
                 && retainedPolls++ >= nextBackupPoll) {
             // Each backup restarts a scan in the chunk partitions, which must get time to finish.
             nextBackupPoll = retainedPolls + retainedPolls / 4;
             backUp(leader);
         }
-        if (lost != null
-                && lost.isForgotten()
-                && remnants.values().stream().anyMatch(one -> one.kind() == RemnantKind.UNPLACED)) {
-            return Optional.of("unplaced shards to be placed or deleted, within a minute");
+        List<StreamId> unplaced =
+                remnants.values().stream()
+                        .filter(one -> one.kind() == RemnantKind.UNPLACED)
+                        .map(Remnant::stream)
+                        .toList();
+        if (lost != null && !unplaced.isEmpty() && (!needsConsent || lost.isForgotten())) {
+            lost.abandon(unplaced);
+            return Optional.of(
+                    "interrupted writes (%d) to continue or be deleted".formatted(unplaced.size()));
         }
         if (!remnants.isEmpty()) {
             return Optional.of(RemnantReport.describe(remnants.values(), map));
@@ -124,7 +130,7 @@ final class RemnantWait {
                         && remnants.size() < REMNANTS_MAX;
                 pages++) {
             RemnantsResponse page = query(partition, List.of(), cursor);
-            if (!hasFolded(page.trimOffsets())) {
+            if (!hasFolded(page.trimOffsets(), barrier)) {
                 return;
             }
             add(page, map);
@@ -135,7 +141,7 @@ final class RemnantWait {
         }
     }
 
-    private boolean hasFolded(List<Long> offsets) {
+    static boolean hasFolded(List<Long> offsets, List<Long> barrier) {
         return offsets.size() >= barrier.size()
                 && IntStream.range(0, barrier.size())
                         .allMatch(p -> offsets.get(p) >= barrier.get(p));

@@ -16,6 +16,7 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.placement.api.query.MetadataResponse.RemnantsResponse;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import io.cyxcloud.shardstore.protocol.ShardStat;
@@ -47,13 +48,15 @@ class LostWritesTest implements LostWrites.Disks {
     private final Set<ShardId> recorded = new HashSet<>();
     private final Set<StreamId> accounted = new HashSet<>();
     private final List<StreamId> abandoned = new ArrayList<>();
+    private final Set<StreamId> committedBeforeFence = new HashSet<>();
     private boolean isForgotten;
     private boolean isDown;
+    private int scanCount;
     private long nowNs;
     private final LostWrites lost = new LostWrites(this, () -> isForgotten, () -> nowNs);
 
     @Test
-    void anUnreportedShardIsKeptAndAwaitedUntilItIsForgotten() {
+    void anUnreportedShardIsKeptAndAwaitedUntilItIsForgotten() throws Exception {
         IntStream.range(0, LostWrites.COMPARED_PER_POLL_MAX).forEach(_ -> recorded.add(store()));
         ShardId shard = store();
         assertThat(lost.search(MAP).orElseThrow()).contains("100000 shards so far");
@@ -64,11 +67,28 @@ class LostWritesTest implements LostWrites.Disks {
         isForgotten = true;
         assertThat(lost.search(MAP)).isEmpty();
         assertThat(onDisk).hasSameSizeAs(recorded).doesNotContain(shard);
-        assertThat(lost.hasUnrecordedCopies()).isFalse();
     }
 
     @Test
-    void forgettingSparesAWriteInFlightAndAMovedShard() {
+    void aDiskWithTheChecksumOfTheMetadataIsNotScanned() throws Exception {
+        recorded.add(store());
+        assertThat(lost.search(MAP)).isEmpty();
+        assertThat(scanCount).isZero();
+    }
+
+    @Test
+    void aScanEndsWhenTheChecksumsAgree() throws Exception {
+        IntStream.range(0, 2 * LostWrites.COMPARED_PER_POLL_MAX)
+                .forEach(_ -> recorded.add(store()));
+        ShardId inFlight = store();
+        assertThat(lost.search(MAP)).isPresent();
+        recorded.add(inFlight);
+        nowNs += LostWrites.CHECKSUM_INTERVAL_NS;
+        assertThat(lost.search(MAP)).isEmpty();
+    }
+
+    @Test
+    void forgettingSparesAWriteInFlightAndAMovedShard() throws Exception {
         isForgotten = true;
         ShardId inFlight = store();
         accounted.add(store().chunk().stream());
@@ -78,11 +98,10 @@ class LostWritesTest implements LostWrites.Disks {
         nowNs += LostWrites.GRACE_NS;
         assertThat(lost.search(MAP)).isEmpty();
         assertThat(onDisk).hasSize(2);
-        assertThat(lost.hasUnrecordedCopies()).isTrue();
     }
 
     @Test
-    void neitherAFailureNorAnUnreadMapEndsTheWait() {
+    void neitherAFailureNorAnUnreadMapEndsTheWait() throws Exception {
         store();
         assertThat(lost.search(new ClusterMap(0, List.of()))).isPresent();
         isDown = true;
@@ -92,19 +111,47 @@ class LostWritesTest implements LostWrites.Disks {
     }
 
     @Test
-    void anUnplacedStreamIsAbandonedOnlyWithConsentAndAfterTheGrace() {
-        Remnant old = remnant(RemnantKind.UNPLACED);
-        Remnant leased = remnant(RemnantKind.LEASED);
-        assertThat(RemnantReport.describe(List.of(old), MAP))
-                .contains("by 1970-01-01T00:00:01Z", "--forget lost-writes");
-        lost.onRemnants(List.of(old, leased), nowNs);
-        nowNs += LostWrites.GRACE_NS;
-        lost.onRemnants(List.of(old, leased), nowNs);
+    void onlyFencedStreamsAreDeleted() throws Exception {
+        isForgotten = true;
+        StreamId killed = store().chunk().stream();
+        ShardId thawed = store();
+        committedBeforeFence.add(thawed.chunk().stream());
+        lost.abandon(List.of(killed, thawed.chunk().stream()));
+        assertThat(lost.search(MAP)).isPresent();
         assertThat(abandoned).isEmpty();
 
-        isForgotten = true;
-        lost.onRemnants(List.of(old, leased, remnant(RemnantKind.UNPLACED)), nowNs);
-        assertThat(abandoned).containsExactly(old.stream());
+        nowNs += LostWrites.GRACE_NS;
+        ShardId young = store();
+        lost.abandon(List.of(killed, thawed.chunk().stream(), young.chunk().stream()));
+        assertThat(lost.search(MAP)).isPresent();
+        assertThat(abandoned).containsExactly(killed);
+        assertThat(onDisk).containsExactly(thawed, young);
+    }
+
+    @Test
+    void aFenceWaitsForTheCommitsOfEveryPartition() throws Exception {
+        StreamId killed = store().chunk().stream();
+        StreamId thawed = store().chunk().stream();
+        List<Long> barrier = List.of(5L, 7L);
+        var responses =
+                List.of(
+                                new RemnantsResponse(
+                                        List.of(), Bytes.EMPTY, List.of(5L, 6L), List.of()),
+                                new RemnantsResponse(
+                                        List.of(), Bytes.EMPTY, barrier, List.of(thawed)))
+                        .iterator();
+
+        assertThat(
+                        LiveDisks.unusedAfter(
+                                barrier, List.of(killed, thawed), 1, _ -> responses.next()))
+                .containsExactly(killed);
+    }
+
+    @Test
+    void theWaitForReportedShardsNamesItsEnd() {
+        var old = new Remnant(store().chunk().stream(), RemnantKind.UNPLACED, 1_000, List.of());
+        assertThat(RemnantReport.describe(List.of(old), MAP))
+                .contains("by 1970-01-01T00:00:01Z", "--forget lost-writes");
     }
 
     @Test
@@ -112,10 +159,6 @@ class LostWritesTest implements LostWrites.Disks {
         assertThat(LostWrites.isRecord(new HeldShard(store(), ShardState.GONE, false, 0)))
                 .isFalse();
         assertThat(LostWrites.isRecord(new HeldShard(store(), ShardState.GONE, false, 1))).isTrue();
-    }
-
-    private Remnant remnant(RemnantKind kind) {
-        return new Remnant(store().chunk().stream(), kind, 1_000, List.of());
     }
 
     private ShardId store() {
@@ -126,6 +169,7 @@ class LostWritesTest implements LostWrites.Disks {
 
     @Override
     public Iterator<ShardPair> compare(DiskId disk) {
+        scanCount++;
         return List.copyOf(onDisk).stream()
                 .map(one ->
                         new ShardPair(
@@ -158,5 +202,15 @@ class LostWritesTest implements LostWrites.Disks {
     @Override
     public void abandon(List<StreamId> streams) {
         abandoned.addAll(streams);
+    }
+
+    @Override
+    public List<StreamId> fence(List<StreamId> streams) {
+        return streams.stream().filter(one -> !committedBeforeFence.contains(one)).toList();
+    }
+
+    @Override
+    public boolean checksumsAgree(DiskId disk) {
+        return onDisk.equals(recorded);
     }
 }

@@ -108,6 +108,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private final SentReferences references;
     private EmittedOffsets.@Nullable Origin lastNotified;
     private ClockTable clocks;
+    private RevokedLeases revoked;
     private GarbageLimits garbage;
     private Cancellable ticks;
     private long lastWatermarkMs;
@@ -127,6 +128,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         this.clones = new CloneCommands(context.rows(), tables);
         this.restores = new Restores(tables.versions(), tables.clones());
         this.clocks = new ClockTable(context.rows(), view.open());
+        this.revoked = new RevokedLeases(context.rows());
         this.references = new SentReferences(context.rows(), limits.chunkPartitionCount());
         this.garbage = garbageOf(history.proposals());
         this.ticks = scheduleTicks();
@@ -190,6 +192,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private void open(AdvanceGrowth step, InputRecord at) {
         growth.advance(step, at.offset(), at.timestampMs());
         history.reload();
+        revoked = new RevokedLeases(context.rows());
         clocks = new ClockTable(context.rows(), view.open());
         garbage = garbageOf(history.proposals());
         ticks.cancel();
@@ -282,7 +285,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         long keptMs = Math.min(garbage.horizonMs(), clock.historyMs() - history.trimmedBeforeMs());
         Decision<ObjectEvent, ObjectReply> guarded =
                 StreamLease.guardRestore(
-                        StreamLease.guard(decision, command, leaseMs), command, leaseMs - keptMs);
+                        StreamLease.guard(decision, command, leaseMs, revoked::contains),
+                        command,
+                        leaseMs - keptMs);
         return StreamLease.guardCopy(
                 StreamLease.guardRestoredPack(guarded, command, clock.timeMs(), fenceMs),
                 command,
@@ -375,6 +380,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         if (decided.command() instanceof AdvancePurge purge) {
             purges.complete(purge.purgedOffset());
+            revoked.add(purge.revoked(), at.timeMs());
         }
     }
 

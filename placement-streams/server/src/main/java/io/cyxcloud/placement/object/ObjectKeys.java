@@ -77,6 +77,7 @@ import org.jspecify.annotations.Nullable;
  * 'q'  bucket(16) since(8) sequence(8) key        index of 'Q', oldest first: failed(1) size(8)
  * 'r'  bucket(16)                                 bucket rules
  * 's'  bucket(16)                                 bucket fence
+ * 't'  stream(16)                                 history time at which its lease was revoked
  * 'u'  bucket(16) escaped-key upload(16)          upload
  * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
  *                                                 first
@@ -96,6 +97,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectKeys {
     static final char LIFECYCLES = 'L';
     static final char LAYOUT = 'f';
+    static final char REVOKED = 't';
     static final char JOURNAL = 'z';
     private static final int UUID_BYTES = 16;
     private static final int SEQUENCE_BYTES = 8;
@@ -267,6 +269,10 @@ final class ObjectKeys {
 
     static Bytes copyFence() {
         return new KeyBuilder('F').key();
+    }
+
+    static Bytes revokedLease(StreamId stream) {
+        return new KeyBuilder(REVOKED).uuid(stream.value()).key();
     }
 
     static Bytes trimmedBefore() {

@@ -6,6 +6,7 @@ import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand.AdvancePurge;
@@ -25,6 +26,7 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindRemnants;
@@ -170,6 +172,49 @@ final class PurgeTest {
         at.placements.append(new StreamAbandoned(lost, at.nowMs), at.nowMs);
         assertThat(at.remnants(at.nowMs)).isEqualTo(Map.of(lost, RemnantKind.DELETING));
         assertThat(at.deleted).containsExactly(lost);
+    }
+
+    @Test
+    void aRevokedStreamCannotBeCommittedUnderAnyKeyWhileItsLeaseCouldLast() {
+        List<ObjectBody> frozen = List.of(at.streamed(), at.pack(1).getFirst());
+        ObjectBody other = at.streamed();
+        revoke(frozen);
+        for (int i = 0; i < 8; i++) {
+            for (ObjectBody body : frozen) {
+                assertThat(at.put("k" + i, body, 0))
+                        .asString()
+                        .contains("LEASE_EXPIRED", "a purge");
+            }
+        }
+        assertThat(at.put("other", other, 0)).isNotInstanceOf(ObjectReply.ObjectRejected.class);
+
+        long leaseMinutesMax = StreamManifest.LEASE_MS_MAX / 60_000;
+        at.advance(leaseMinutesMax + 1);
+        revoke(List.of());
+        assertThat(at.put("k", frozen.getFirst().withLease(0), 0)).asString().contains("a purge");
+        at.advance(leaseMinutesMax);
+        revoke(List.of());
+        assertThat(at.put("k", frozen.getFirst().withLease(0), 0))
+                .asString()
+                .doesNotContain("a purge");
+    }
+
+    @Test
+    void aCommitBeforeTheRevocationKeepsItsStreamAndCanBeRestored() {
+        StreamManifest unplaced = Given.stream(9_999, 400);
+        var body = new ObjectBody.Streamed(List.of(unplaced));
+        at.put("k", body, 0);
+        revoke(List.of(body));
+        at.sweep();
+        var query = new FindRemnants(0, 0, 0, List.of(unplaced.stream()), Bytes.EMPTY);
+
+        assertThat(at.purges.remnants(query).accounted()).containsExactly(unplaced.stream());
+        assertThat(at.put("k", body, at.nowMs)).isNotInstanceOf(ObjectReply.ObjectRejected.class);
+    }
+
+    private void revoke(List<ObjectBody> bodies) {
+        List<StreamId> streams = bodies.stream().map(ObjectBody::firstStream).toList();
+        at.metadata.appendToAll(new AdvancePurge(at.command(), 0, -1, streams));
     }
 
     @Test

@@ -159,7 +159,8 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
                             ObjectDecider.decide(
                                     before, command, isStopped ? nowMs : Long.MAX_VALUE),
                             command,
-                            nowMs);
+                            nowMs,
+                            _ -> false);
             events.get(partition).addAll(decision.events());
             ObjectState after = ObjectFold.apply(before, decision.events());
             OpenPartition<ObjectReply> open = objects.get(partition).open();

@@ -110,6 +110,7 @@ final class ClientLink {
                     Frame.StatOk _,
                     Frame.Pong _,
                     Frame.DeleteOk _,
+                    Frame.ChecksumOk _,
                     Frame.ListPage _ ->
                     onResponse(frame);
             case Frame.RequestStart _, Frame.Cancel _, Frame.Trace _ ->

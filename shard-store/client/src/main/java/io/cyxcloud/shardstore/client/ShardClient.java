@@ -219,6 +219,15 @@ public final class ShardClient implements AutoCloseable {
                         Frame.StatOk::stat));
     }
 
+    /** See {@link io.cyxcloud.shardstore.protocol.ShardHandler#checksum}. */
+    public CompletableFuture<Long> checksum(DiskId disk, DiskEndpoint endpoint) {
+        return submit(
+                disk,
+                endpoint,
+                new UnaryRequest<>(
+                        Frame.Checksum::new, Frame.ChecksumOk.class, Frame.ChecksumOk::checksum));
+    }
+
     private <T> CompletableFuture<T> submit(
             DiskId disk, DiskEndpoint endpoint, Request<T> request) {
         route(disk, endpoint).submit(request);

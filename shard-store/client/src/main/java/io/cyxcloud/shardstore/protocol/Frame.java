@@ -161,6 +161,11 @@ public sealed interface Frame {
 
     record ListPage(long requestId, ShardPage page) implements Frame {}
 
+    /** Requests {@link ShardHandler#checksum}. */
+    record Checksum(long requestId) implements RequestStart {}
+
+    record ChecksumOk(long requestId, long checksum) implements Frame {}
+
     /** Requests verification of a shard on disk. The response is the same as for STAT. */
     record Verify(long requestId, ShardId id) implements RequestStart {}
 

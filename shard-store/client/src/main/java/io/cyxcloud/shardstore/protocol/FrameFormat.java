@@ -39,7 +39,8 @@ import java.util.UUID;
  * LIST       after SHARD (24) | up to SHARD (24) | count max (4); all ones means unbounded
  * LIST_PAGE  more (1) | reserved (3) | count (4) | count times SHARD (24), length (4), BLAKE3 (32)
  * TRACE      W3C traceparent, ASCII; precedes the request's first frame
- * PUT_OK, DELETE_OK, PING, PONG, CANCEL: empty
+ * CHECKSUM_OK  sum of the checksums of all shard ids (8)
+ * PUT_OK, DELETE_OK, PING, PONG, CANCEL, CHECKSUM: empty
  * </pre>
  */
 final class FrameFormat {
@@ -172,6 +173,11 @@ final class FrameFormat {
                 writeHeader(out, FrameType.LIST_PAGE, id, 8 + ENTRY_SIZE_BYTES * count);
                 InventoryFormat.writePage(out, list.page());
             }
+            case Frame.Checksum _ -> writeHeader(out, FrameType.CHECKSUM, id, 0);
+            case Frame.ChecksumOk ok -> {
+                writeHeader(out, FrameType.CHECKSUM_OK, id, Long.BYTES);
+                out.writeLong(ok.checksum());
+            }
             case Frame.Verify verify -> writeShardRequest(out, FrameType.VERIFY, id, verify.id());
             case Frame.Trace trace -> {
                 writeHeader(out, FrameType.TRACE, id, FrameType.TRACE.bodyBytesMax);
@@ -242,6 +248,8 @@ final class FrameFormat {
                 yield new Frame.ListShards(id, range, in.readInt());
             }
             case LIST_PAGE -> new Frame.ListPage(id, InventoryFormat.readPage(in, bodyBytes));
+            case CHECKSUM -> new Frame.Checksum(id);
+            case CHECKSUM_OK -> new Frame.ChecksumOk(id, in.readLong());
             case VERIFY -> new Frame.Verify(id, readShard(in));
             case TRACE -> {
                 String text = in.readCharSequence(bodyBytes, StandardCharsets.US_ASCII).toString();

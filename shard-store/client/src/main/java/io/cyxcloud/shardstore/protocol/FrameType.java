@@ -25,9 +25,11 @@ enum FrameType {
     TRACE(20, TraceContext.TEXT_CHARS, TraceContext.TEXT_CHARS),
     WRITE(21, 48, 44 + FrameFormat.CRCS_SIZE_BYTES_MAX),
     FINISH(22, 44, 44),
-    ABORT(23, 8, 8);
+    ABORT(23, 8, 8),
+    CHECKSUM(24, 0, 0),
+    CHECKSUM_OK(25, 8, 8);
 
-    private static final FrameType[] BY_CODE = new FrameType[24];
+    private static final FrameType[] BY_CODE = new FrameType[26];
 
     static {
         for (FrameType type : values()) {

@@ -47,4 +47,13 @@ public interface ShardHandler {
      * and NOT_FOUND if the shard is absent.
      */
     CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id);
+
+    /**
+     * Returns the sum of {@link ShardId#checksum} over all shards. The disk delays its later events
+     * for a few seconds, so that the metadata reaches the same sum even under load.
+     */
+    default CompletableFuture<Long> checksum() {
+        return CompletableFuture.failedFuture(
+                new ShardException(ShardFailure.REJECTED, "this disk keeps no checksum"));
+    }
 }

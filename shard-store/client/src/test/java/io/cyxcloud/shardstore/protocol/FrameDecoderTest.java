@@ -57,6 +57,8 @@ class FrameDecoderTest {
                                     List.of(new ShardPage.Entry(SHARD, new ShardStat(5, HASH))),
                                     true)),
                     new Frame.Verify(10, SHARD),
+                    new Frame.Checksum(11),
+                    new Frame.ChecksumOk(11, -2),
                     new Frame.Trace(
                             12,
                             new TraceContext("0123456789abcdef".repeat(2), "fedcba9876543210")));

@@ -20,6 +20,7 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardReceiver;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.cyxcloud.shardstore.protocol.ShardStat;
+import io.cyxcloud.shardstore.reconcile.LocalShards;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -204,6 +205,14 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     @Override
     public CompletableFuture<ShardPage> list(PeerIdentity from, ShardRange range, int countMax) {
         return onReader(() -> disks.list(range, countMax));
+    }
+
+    @Override
+    public CompletableFuture<Long> checksum() {
+        return onReader(() -> {
+            disks.holdEvents(LocalShards.HOLD);
+            return disks.checksum();
+        });
     }
 
     @Override

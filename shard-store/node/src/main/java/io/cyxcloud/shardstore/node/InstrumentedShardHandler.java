@@ -90,6 +90,11 @@ record InstrumentedShardHandler(ShardHandler shards, OperationListener listener)
     }
 
     @Override
+    public CompletableFuture<Long> checksum() {
+        return shards.checksum();
+    }
+
+    @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return observe(
                 ShardOperation.VERIFY,

@@ -12,6 +12,9 @@ import java.util.Optional;
  * io.cyxcloud.shardstore.protocol.ShardException} if a disk does not respond.
  */
 public interface LocalShards {
+    /** Well below the ten seconds after which an acknowledgement is overdue. */
+    Duration HOLD = Duration.ofSeconds(3);
+
     /** Returns the first page of shards in a range, in order. */
     ShardPage list(ShardRange range, int countMax);
 

@@ -52,7 +52,7 @@ public final class MetadataInventory {
     }
 
     /** Returns the sum of {@link ShardId#checksum} over the shards that count as stored. */
-    long checksum() {
+    public long checksum() {
         return IntStream.range(0, source.partitions())
                 .mapToLong(partition -> source.held(partition, null, 1).checksum())
                 .sum();

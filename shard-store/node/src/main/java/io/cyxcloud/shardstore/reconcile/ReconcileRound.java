@@ -56,9 +56,6 @@ final class ReconcileRound {
     /** A scan of this many shards takes about as long as a comparison with held events. */
     private static final int SCANNED_BEFORE_HOLD = 1 << 14;
 
-    /** Well below the ten seconds after which an acknowledgement is overdue. */
-    private static final Duration HOLD = Duration.ofSeconds(3);
-
     private static final Duration HOLD_POLL = Duration.ofMillis(500);
     private static final int HOLD_POLLS_MAX = 3;
 
@@ -154,7 +151,7 @@ final class ReconcileRound {
      * false no.
      */
     boolean checksumsAgree() {
-        disks.holdEvents(HOLD);
+        disks.holdEvents(LocalShards.HOLD);
         try {
             long checksum = disks.checksum();
             for (int poll = 0; poll < HOLD_POLLS_MAX; poll++) {

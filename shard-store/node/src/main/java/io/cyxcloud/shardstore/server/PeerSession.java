@@ -88,7 +88,7 @@ final class PeerSession {
             case Frame.Stat _ -> role.mayGet() ? null : "stat shards";
             case Frame.Delete _ -> role.mayDelete() ? null : "delete shards";
             case Frame.Verify _ -> role.mayInspect() ? null : "verify shards";
-            case Frame.ListShards _ -> role.mayInspect() ? null : "list shards";
+            case Frame.ListShards _, Frame.Checksum _ -> role.mayInspect() ? null : "list shards";
             case Frame.Ping _, Frame.Abort _ -> null;
         };
     }
@@ -139,6 +139,7 @@ final class PeerSession {
                 case Frame.Delete delete -> handler.delete(peer, delete.id());
                 case Frame.Verify verify -> handler.verify(peer, verify.id());
                 case Frame.ListShards list -> handler.list(peer, list.range(), list.countMax());
+                case Frame.Checksum _ -> handler.checksum();
                 case Frame.Ping _ -> CompletableFuture.completedFuture(null);
             };
         } catch (RuntimeException e) {

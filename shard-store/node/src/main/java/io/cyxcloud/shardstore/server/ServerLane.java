@@ -109,6 +109,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
                     Frame.StatOk _,
                     Frame.Pong _,
                     Frame.DeleteOk _,
+                    Frame.ChecksumOk _,
                     Frame.ListPage _ ->
                     connection.close(
                             ShardFailure.PROTOCOL, "unexpected response frame from a client");

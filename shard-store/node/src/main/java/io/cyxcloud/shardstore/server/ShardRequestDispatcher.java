@@ -137,6 +137,7 @@ final class ShardRequestDispatcher {
     private static Frame response(ServedRequest request, @Nullable Object result) {
         return switch (result) {
             case ShardStat stat -> new Frame.StatOk(request.id, stat);
+            case Long checksum -> new Frame.ChecksumOk(request.id, checksum);
             case ShardPage page -> new Frame.ListPage(request.id, page);
             case null, default ->
                     switch (request.start) {

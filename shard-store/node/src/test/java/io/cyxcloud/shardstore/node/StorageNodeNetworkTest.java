@@ -143,6 +143,8 @@ final class StorageNodeNetworkTest {
                 range = range.resumeAfter(listed.getLast());
             } while (page.more());
             assertThat(listed).isEqualTo(ids);
+            assertThat(repair.checksum(ID, at).get(20, TimeUnit.SECONDS))
+                    .isEqualTo(ids.stream().mapToLong(ShardId::checksum).sum());
             ShardRange part = new ShardRange(Optional.of(ids.get(1)), Optional.of(ids.get(3)));
             assertThat(repair.list(ID, at, part, 3).get(20, TimeUnit.SECONDS).shards())
                     .extracting(ShardPage.Entry::id)

@@ -22,6 +22,7 @@ import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,34 +38,55 @@ public final class StreamLease {
      * Returns the decision, or a rejection if it would commit a stream whose lease has expired.
      *
      * @param timeMs the partition's log time at the command, Unix ms
+     * @param isRevoked whether a purge has ended the lease of a stream's writer. Restores and
+     *     copies have their own leases, on a stream that was committed before that.
      */
     public static Decision<ObjectEvent, ObjectReply> guard(
-            Decision<ObjectEvent, ObjectReply> decision, ObjectCommand command, long timeMs) {
+            Decision<ObjectEvent, ObjectReply> decision,
+            ObjectCommand command,
+            long timeMs,
+            Predicate<StreamId> isRevoked) {
         if (decision.events().isEmpty()) {
             return decision; // Already rejected, or a retry of a commit that arrived in time.
         }
-        Decision<ObjectEvent, ObjectReply> guarded = guardBody(decision, newBody(command), timeMs);
+        Predicate<StreamId> isFenced = isRestore(command) ? _ -> false : isRevoked;
+        Decision<ObjectEvent, ObjectReply> guarded =
+                guardBody(decision, newBody(command), timeMs, isFenced);
         if (command instanceof CommitObject commit) {
             for (Annotation annotation : commit.annotations()) {
-                guarded = guardBody(guarded, annotation.body(), timeMs);
+                guarded = guardBody(guarded, annotation.body(), timeMs, isFenced);
             }
         }
         return guarded;
     }
 
     private static Decision<ObjectEvent, ObjectReply> guardBody(
-            Decision<ObjectEvent, ObjectReply> decision, @Nullable ObjectBody body, long timeMs) {
+            Decision<ObjectEvent, ObjectReply> decision,
+            @Nullable ObjectBody body,
+            long timeMs,
+            Predicate<StreamId> isRevoked) {
         if (body instanceof Packed packed) {
             return isExpired(packed.leaseEndMs(), timeMs)
                     ? expired(packed.pack(), packed.leaseEndMs(), timeMs)
-                    : decision;
+                    : isRevoked.test(packed.pack()) ? revoked(packed.pack()) : decision;
         }
         for (StreamManifest stream : streams(body)) {
             if (isExpired(stream.leaseEndMs(), timeMs)) {
                 return expired(stream.stream(), stream.leaseEndMs(), timeMs);
             }
+            if (stream.slice() == null && isRevoked.test(stream.stream())) {
+                return revoked(stream.stream());
+            }
         }
         return decision;
+    }
+
+    private static boolean isRestore(ObjectCommand command) {
+        return command instanceof CommitObject commit && commit.restoredFromMs() > 0;
+    }
+
+    private static Decision<ObjectEvent, ObjectReply> revoked(StreamId stream) {
+        return rejected(Rejection.LEASE_EXPIRED, "a purge has ended the lease of stream " + stream);
     }
 
     private static boolean isExpired(long leaseEndMs, long timeMs) {
@@ -112,8 +134,7 @@ public final class StreamLease {
      */
     public static Decision<ObjectEvent, ObjectReply> guardCopy(
             Decision<ObjectEvent, ObjectReply> decision, ObjectCommand command, long fenceMs) {
-        boolean isRestore = command instanceof CommitObject commit && commit.restoredFromMs() > 0;
-        if (decision.events().isEmpty() || isRestore || command instanceof RelocateData) {
+        if (decision.events().isEmpty() || isRestore(command) || command instanceof RelocateData) {
             return decision;
         }
         for (StreamManifest stream : streams(newBody(command))) {
