@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Removes the records and files that two verified checkpoints replace. Blocking; confined to the
@@ -178,7 +179,10 @@ final class Truncation {
             }
             hasRestored = true;
         } catch (IOException e) {
-            LOG.info("The files that a lost log rewrote cannot be checked yet: {}", e.getMessage());
+            LOG.atLevel(context.config().archiveRetention().isZero() ? Level.INFO : Level.WARN)
+                    .log(
+                            "The archive does not expire until the files that a lost log rewrote can be checked: {}",
+                            e.getMessage());
         }
         return hasRestored;
     }
