@@ -5,7 +5,6 @@ import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
-import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import java.nio.file.Path;
 
@@ -18,7 +17,6 @@ import java.nio.file.Path;
  * @param repairsInFlightMax chunks that this process rebuilds concurrently
  * @param limits grace period, lease and backoff of repairs
  * @param budget limits on the in-flight repairs that this process schedules
- * @param throttle how far repair and rebalancing are throttled in favor of gateway reads
  * @param balance thresholds and rate limits of rebalancing
  * @param reencode timing and budget of re-encoding
  * @param dataPath the agent's memory and hedging settings
@@ -29,7 +27,6 @@ public record RepairConfig(
         int repairsInFlightMax,
         RepairLimits limits,
         RepairBudget budget,
-        ThrottleLimits throttle,
         BalanceLimits balance,
         ReencodeLimits reencode,
         IngestConfig dataPath) {
@@ -53,7 +50,6 @@ public record RepairConfig(
                 count,
                 limits,
                 budget,
-                throttle,
                 balance,
                 reencode,
                 dataPathFor(count));
@@ -64,7 +60,6 @@ public record RepairConfig(
                 stateDir,
                 RepairLimits.DEFAULT,
                 RepairBudget.DEFAULT,
-                ThrottleLimits.DEFAULT,
                 BalanceLimits.DEFAULT,
                 ReencodeLimits.DEFAULT);
     }
@@ -73,11 +68,10 @@ public record RepairConfig(
             Path stateDir,
             RepairLimits limits,
             RepairBudget budget,
-            ThrottleLimits throttle,
             BalanceLimits balance,
             ReencodeLimits reencode) {
         return new RepairConfig(
-                stateDir, 1, 8, limits, budget, throttle, balance, reencode, dataPathFor(8));
+                stateDir, 1, 8, limits, budget, balance, reencode, dataPathFor(8));
     }
 
     /** Each rebuild has one window of 14 shards in memory. */

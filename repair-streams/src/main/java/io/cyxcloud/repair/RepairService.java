@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A repair process. It runs the decider as a Kafka Streams application, a repair agent and, if
  * elected, the rebalancer and the re-encoder. Any number of processes share the work. Does not own
- * the log, the directory or the transport. Thread-safe.
+ * the log, the directory, the throttle or the transport. Thread-safe.
  */
 public final class RepairService implements AutoCloseable {
     public static final String APPLICATION_ID = "cyx-repair";
@@ -73,7 +73,6 @@ public final class RepairService implements AutoCloseable {
 
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
 
-    private final ThrottleFeed throttle;
     private final KafkaStreams streams;
     private final StreamsClients clients;
     private final RestartBackoff backoff;
@@ -81,13 +80,11 @@ public final class RepairService implements AutoCloseable {
     private final RebalanceLeader rebalance;
 
     private RepairService(
-            ThrottleFeed throttle,
             KafkaStreams streams,
             StreamsClients clients,
             RestartBackoff backoff,
             RepairAgent agent,
             RebalanceLeader rebalance) {
-        this.throttle = throttle;
         this.streams = streams;
         this.clients = clients;
         this.backoff = backoff;
@@ -110,13 +107,10 @@ public final class RepairService implements AutoCloseable {
             ChunkDirectory directory,
             Metadata metadata,
             Supplier<ClusterMap> map,
-            ShardTransport transport,
+            ThrottleFeed throttle, ShardTransport transport,
             RepairListener listener) {
-        ThrottleFeed throttle = new ThrottleFeed(kafka, config.throttle());
         StreamsClients clients = new StreamsClients();
-        KafkaStreams streams;
-        try {
-            streams =
+        KafkaStreams streams =
                     new KafkaStreams(
                             RepairTopology.build(
                                     config.limits(),
@@ -125,10 +119,6 @@ public final class RepairService implements AutoCloseable {
                                     () -> log.partitionCount(Topics.CHUNK_EVENTS)),
                             kafka.withShortTimeout().with(streamsProperties(config)),
                             clients);
-        } catch (RuntimeException e) {
-            throttle.close();
-            throw e;
-        }
         RestartBackoff backoff = new RestartBackoff("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
             backoff.backoff(fault);
@@ -168,10 +158,9 @@ public final class RepairService implements AutoCloseable {
                             map,
                             throttle,
                             reencoder);
-            return new RepairService(throttle, streams, clients, backoff, agent, rebalance);
+            return new RepairService(streams, clients, backoff, agent, rebalance);
         } catch (RuntimeException e) {
             streams.close(Duration.ZERO);
-            throttle.close();
             throw e;
         }
     }
@@ -250,6 +239,5 @@ public final class RepairService implements AutoCloseable {
                                         GroupMembershipOperation.LEAVE_GROUP))) {
             LOG.warn("repair decider did not stop within {}", CLOSE_MAX);
         }
-        throttle.close();
     }
 }

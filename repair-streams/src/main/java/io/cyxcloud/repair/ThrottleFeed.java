@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * the earlier latency. If the log is unreachable, the last throttle stays in effect; no repairs can
  * be scheduled then anyway.
  */
-final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
+public final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThrottleFeed.class);
 
     /** With 1,000 disks this is about 200,000 records, which take a second to process. */
@@ -43,7 +43,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
     private double loggedFraction = 1;
     private long nextUpdateMs;
 
-    ThrottleFeed(KafkaAccess kafka, ThrottleLimits limits) {
+    public ThrottleFeed(KafkaAccess kafka, ThrottleLimits limits) {
         this.kafka = kafka;
         this.foreground = new LatencyThrottler(limits);
         thread.start(this::run);
@@ -98,7 +98,7 @@ final class ThrottleFeed implements Supplier<BackgroundThrottle>, AutoCloseable 
                 || (fraction == 1 && loggedFraction < 1)) {
             loggedFraction = fraction;
             LOG.info(
-                    "repair and rebalancing use {} % of their budget: {}",
+                    "background work uses {} % of its budget: {}",
                     Math.round(100 * fraction), foreground.describe());
         }
     }

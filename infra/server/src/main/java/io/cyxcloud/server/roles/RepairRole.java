@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
@@ -35,7 +36,6 @@ final class RepairRole {
                             directory,
                             RepairLimits.of(config.grace().toMillis()),
                             RepairBudget.of(config.inFlightMax()),
-                            ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
                             BalanceLimits.of(
                                     BalanceLimits.DEFAULT.skewBegin(),
                                     config.rebalanceBytesPerHour().bytes(),
@@ -48,6 +48,12 @@ final class RepairRole {
         } catch (IllegalArgumentException e) {
             throw new OperatorException("repair: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the throttle that the background work of this process shares. */
+    static ThrottleFeed throttle(CyxConfig config, ProcessContext context) {
+        ThrottleLimits limits = ThrottleLimits.of(config.repair().throttleFloorPercent() / 100.0);
+        return context.shared(ThrottleFeed.class, () -> new ThrottleFeed(context.kafka(), limits));
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
@@ -65,7 +71,7 @@ final class RepairRole {
                                     context.backgroundLog(),
                                     directory,
                                     metadata,
-                                    context.cluster()::map,
+                                    context.cluster()::map, throttle(config, context),
                                     parts.add(
                                             UnreachableDiskReporter.wrap(
                                                     disks, context, RoleKind.REPAIR)),

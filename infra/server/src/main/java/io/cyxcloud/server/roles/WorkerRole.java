@@ -1,5 +1,7 @@
 package io.cyxcloud.server.roles;
 
+import java.util.function.DoubleSupplier;
+import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.history.RestoreJob;
 import io.cyxcloud.admin.keys.KeyRewrap;
@@ -70,9 +72,11 @@ final class WorkerRole {
             WorkerStorage storage = parts.add(new WorkerStorage(config, context));
             PackerConfig packing = packer(config);
             BackgroundPacker packer = new BackgroundPacker(packing, storage::path);
-            Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
+            ThrottleFeed feed = RepairRole.throttle(config, context);
+DoubleSupplier throttle = () -> feed.get().ofCluster();
+Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
             for (JobKind kind : JobKind.values()) {
-                types.put(kind, type(kind, cluster, storage, packer, packing, meters));
+                types.put(kind, type(kind, cluster, storage, packer, packing, throttle, meters));
             }
             JobEngine engine =
                     parts.add(
@@ -101,7 +105,7 @@ final class WorkerRole {
             AdminCluster cluster,
             WorkerStorage storage,
             BackgroundPacker packer,
-            PackerConfig packing,
+            PackerConfig packing, DoubleSupplier throttle,
             JobMeters meters)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
@@ -115,8 +119,7 @@ final class WorkerRole {
                                     new MigrationJob(
                                             run, cluster.jobSecrets(), gateway, meters::add));
             case REPLICATION ->
-                    ReplicationJob.type(
-                            metadata,
+                    ReplicationJob.type(metadata, throttle,
                             job ->
                                     new ReplicationJob.Clients(
                                             cluster.shared(RawS3Client.class, gateway::get),
@@ -140,7 +143,7 @@ final class WorkerRole {
                             clock);
             case TRANSITIONS ->
                     BuiltInJob.type(
-                            packer.transitions(meters.transitioned()),
+                            packer.transitions(meters.transitioned(), throttle),
                             packing.transitionEvery(),
                             metadata,
                             clock);

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.packing;
 
+import java.util.function.DoubleSupplier;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
@@ -122,7 +123,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
         };
     }
 
-    public BuiltInJob.Task transitions(PackerCounts counts) {
+    public BuiltInJob.Task transitions(PackerCounts counts, DoubleSupplier throttle) {
         return new BuiltInJob.Task() {
             @Override
             public boolean hasWork(Metadata metadata, long doneMs) {
@@ -137,9 +138,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 config,
                                                 fenced,
                                                 TransitionPass.packsOf(path.get().packs(), fenced),
-                                                path.get().copier(),
-                                                buckets,
-                                                counts)
+                                                path.get().copier(), buckets, counts, throttle)
                                         .run();
                 long moved = attempt("lifecycle transitions", pass, fenced, counts);
                 return new Outcome(moved, 0, false, counts.takeFailure());

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.packing;
 
+import java.util.function.DoubleSupplier;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
@@ -49,8 +50,7 @@ import org.slf4j.LoggerFactory;
  * One search for due lifecycle transitions. A version whose bytes are already in the class that
  * stores its new name is only renamed. Otherwise its ciphertext is copied first, and one command
  * then changes both location and name, so a crash leaves at most a copy that nothing refers to. The
- * pass holds one page of versions and one unfinished pack per class, and pauses for as long as it
- * has worked. Not thread-safe.
+ * pass holds one page of versions and one unfinished pack per class. Not thread-safe.
  */
 final class TransitionPass {
     /** Reads and writes packs, as {@link PackStore} does. */
@@ -95,6 +95,7 @@ final class TransitionPass {
     private final StreamCopier copier;
     private final Map<BucketId, BucketRow> buckets;
     private final PackerCounts counts;
+private final DoubleSupplier throttle;
     private final Map<Target, PackBatch> batches = new HashMap<>();
 
     /** Classes that could not be written. Their other transitions wait for the next pass. */
@@ -107,6 +108,7 @@ final class TransitionPass {
      * Creates a pass.
      *
      * @param buckets the existing buckets; objects of a bucket that is missing are left for later
+     * @param throttle the fraction of its speed that requests leave to background work
      */
     TransitionPass(
             PackerConfig config,
@@ -114,13 +116,14 @@ final class TransitionPass {
             Packs packs,
             StreamCopier copier,
             Map<BucketId, BucketRow> buckets,
-            PackerCounts counts) {
+            PackerCounts counts, DoubleSupplier throttle) {
         this.config = config;
         this.metadata = metadata;
         this.packs = packs;
         this.copier = copier;
         this.buckets = buckets;
         this.counts = counts;
+this.throttle = throttle;
     }
 
     /** Returns access to the packs of a store. */
@@ -342,13 +345,17 @@ final class TransitionPass {
         flushedNanos = System.nanoTime();
     }
 
-    /** Leaves about half of the time to client requests. */
+    /** Leaves up to half of the time to client requests. */
+    static long pauseNanos(long workedNanos, double fraction) {
+        return Math.min(Math.round(workedNanos * Math.min(1, 1 / fraction - 1)), PAUSE_NANOS_MAX);
+    }
+
     private void throttle() throws InterruptedIOException {
         if (System.nanoTime() - flushedNanos > HOLD_NANOS_MAX) {
             flush();
         }
         try {
-            TimeUnit.NANOSECONDS.sleep(Math.min(System.nanoTime() - resumedNanos, PAUSE_NANOS_MAX));
+            TimeUnit.NANOSECONDS.sleep(pauseNanos(System.nanoTime() - resumedNanos, throttle.getAsDouble()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted between transitions");

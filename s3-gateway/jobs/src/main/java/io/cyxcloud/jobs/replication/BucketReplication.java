@@ -60,9 +60,11 @@ final class BucketReplication implements JobWork {
     private final RunLedger ledger;
     private final Share share;
     private final int pageVersions;
+    private final ReplicationJob.Worker worker;
     private final Semaphore slots;
     private final KeysInFlight keys = new KeysInFlight();
     private volatile Scan scan;
+    private volatile int slotsPerKey = 1;
     private List<QueueReader> queues = List.of();
     private boolean isComparisonBusy;
     private boolean wasFailing;
@@ -84,6 +86,7 @@ final class BucketReplication implements JobWork {
         this.ledger = new RunLedger(bucket.name(), MigrationProgress.START, this::log, _ -> {});
         ledger.limitRate(run.limit());
         this.share = share;
+this.worker = worker;
         this.pageVersions = worker.pageVersions();
         this.slots = worker.slots().get(bucket.bucket());
         ReplicationJob.Clients clients = worker.connector().connect(parent);
@@ -174,6 +177,7 @@ final class BucketReplication implements JobWork {
                         .toList();
         Link link = due.isEmpty() && scan.done() ? null : link(rules);
         if (link != null) {
+slotsPerKey = worker.slotsPerKey(due, metadata.logMs());
             boolean isHealthy = scan.done() && queues.stream().noneMatch(QueueReader::hasFailures);
             Set<String> retried =
                     due.stream()
@@ -292,14 +296,15 @@ final class BucketReplication implements JobWork {
     private void replicate(
             Link link, String key, Scope scope, long fromSequence, boolean clearsProblem)
             throws IOException {
-        KeysInFlight.acquire(slots, 1);
+        int slotCount = slotsPerKey;
+KeysInFlight.acquire(slots, slotCount);
         try {
             new KeyReplication(link, key, scope)
                     .run(fromSequence)
                     .or(() -> clearsProblem ? Optional.of("") : Optional.empty())
                     .ifPresent(outcome -> problem = outcome);
         } finally {
-            slots.release();
+            slots.release(slotCount);
         }
     }
 

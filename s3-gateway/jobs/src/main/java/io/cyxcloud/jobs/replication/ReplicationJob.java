@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.replication;
 
+import io.cyxcloud.placement.api.query.Unreplicated;
+import java.util.function.DoubleSupplier;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -50,8 +52,22 @@ public final class ReplicationJob implements JobWork {
      *
      * @param pageVersions the page of a comparison, and the queue that makes a bucket busy
      * @param slots bound the keys in flight, however many of a bucket's shares run here
+     * @param throttle the fraction of its speed that requests leave to background work
      */
-    record Worker(Connector connector, int pageVersions, LoadingCache<BucketId, Semaphore> slots) {}
+    record Worker(Connector connector, int pageVersions, LoadingCache<BucketId, Semaphore> slots, DoubleSupplier throttle) {
+        /** Yielding delays the recovery point, and must end long before writers are slowed. */
+        private static final long YIELD_MS_MAX = 10_000;
+
+        /** Leaves a quarter of the keys in flight. */
+        private static final int SLOTS_PER_KEY_MAX = 4;
+
+        /** Returns the slots that each key takes, given queued versions and the log time. */
+        int slotsPerKey(List<Unreplicated> due, long nowMs) {
+            return due.stream().anyMatch(one -> nowMs - one.sinceMs() > YIELD_MS_MAX)
+                    ? 1
+                    : Math.clamp(Math.round(1 / throttle.getAsDouble()), 1, SLOTS_PER_KEY_MAX);
+        }
+    }
 
     private final JobRun run;
     private final JobStore store;
@@ -67,11 +83,11 @@ public final class ReplicationJob implements JobWork {
     }
 
     /** Returns a type that has state, so a worker must keep it. */
-    public static JobType type(Metadata metadata, Connector connector) {
-        return type(metadata, connector, ListQuery.KEYS_MAX);
+    public static JobType type(Metadata metadata, DoubleSupplier throttle, Connector connector) {
+        return type(metadata, throttle, connector, ListQuery.KEYS_MAX);
     }
 
-    static JobType type(Metadata metadata, Connector connector, int pageVersions) {
+    static JobType type(Metadata metadata, DoubleSupplier throttle, Connector connector, int pageVersions) {
         int keysMax = KeysInFlight.KEYS_MAX * ResourceBudget.ofProcess().scale();
         var worker =
                 new Worker(
@@ -79,7 +95,7 @@ public final class ReplicationJob implements JobWork {
                         pageVersions,
                         Caffeine.newBuilder()
                                 .weakValues()
-                                .build(_ -> new Semaphore(keysMax, true)));
+                                .build(_ -> new Semaphore(keysMax, true)), throttle);
         return JobType.continuous(
                 job ->
                         job.spec().isShare()

@@ -82,6 +82,13 @@ class TransitionPassTest {
     private long revision;
 
     @Test
+    void pausesOnlyWhileRequestsAreSlow() {
+        assertThat(TransitionPass.pauseNanos(100, 1)).isZero();
+        assertThat(TransitionPass.pauseNanos(100, 0.8)).isEqualTo(25);
+        assertThat(TransitionPass.pauseNanos(100, 0.01)).isEqualTo(100);
+    }
+
+    @Test
     void manyExpiringKeysAreNoWork() {
         setRule(new LifecycleRule.AfterDays(1), List.of());
         for (int i = 0; i < 800; i++) {
@@ -215,7 +222,7 @@ class TransitionPassTest {
         var bucket =
                 new BucketRow(
                         "bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
-        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts).run();
+        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, () -> 1).run();
     }
 
     private void transitionTo(String name) {
