@@ -2,6 +2,7 @@ package io.cyxcloud.admin.status;
 
 import static io.cyxcloud.admin.status.StatusSource.await;
 
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
 import io.cyxcloud.admin.status.core.Backlog;
@@ -234,7 +235,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                                 .backlog(
                                                         MetadataTable.CHUNKS,
                                                         partitionCount(from))),
-                        Backlog.Kind.REPLICATION, query(this::unreplicated));
+                        Backlog.Kind.LIFECYCLE, query(from -> from.counts().dueKeys(partitionCount(from))),
+Backlog.Kind.REPLICATION, query(this::unreplicated));
         this.drains = source(this::connectDrains);
     }
 
@@ -361,7 +363,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                                         ? map.last().map(_ -> 0L)
                                         : await(drains.start(), endNs).flatMap(bytes -> bytes);
                         case CHECKPOINT -> checkpoints.last().map(CheckpointStatus::overdueBytes);
-                        case PACKING, GARBAGE, REPLICATION ->
+                        case REENCODING -> count.filter(one -> !one.recounting()).map(one -> StoredSchemes.of(nodes.map(), one.chunks()).bytesLeft());
+case LIFECYCLE, PACKING, GARBAGE, REPLICATION ->
                                 await(Objects.requireNonNull(reads.get(kind)), endNs);
                     };
             all.add(backlogs.observe(kind, amount, System.currentTimeMillis()));

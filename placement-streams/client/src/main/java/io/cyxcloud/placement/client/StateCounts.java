@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.client;
 
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
@@ -106,6 +107,11 @@ public final class StateCounts implements AutoCloseable {
                         StoredSizeResponse.class,
                         StoredSizeResponse::size)
                 .objectCount();
+    }
+
+    /** Returns the number of keys that await lifecycle rules. Fails as {@link #objects} does. */
+    public long dueKeys(int partitionCount) {
+        return sum(partitionCount, FindDueKeyCount::new, StoredSizeResponse.class, StoredSizeResponse::size).objectCount();
     }
 
     /** Returns the number of versions that await replication. Fails as {@link #objects} does. */

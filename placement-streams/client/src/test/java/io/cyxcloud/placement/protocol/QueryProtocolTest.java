@@ -2,6 +2,7 @@ package io.cyxcloud.placement.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -56,7 +57,8 @@ class QueryProtocolTest {
                 List.<MetadataQuery>of(
                         new FindInlineVersions(1, 2, CURSOR, 3),
                         new FindDueTransitions(1, 2, CURSOR),
-                        new FindBacklog(MetadataTable.CHUNKS, 1),
+                        new FindDueKeyCount(1),
+new FindBacklog(MetadataTable.CHUNKS, 1),
                         new FindPacks(1, CompactionReason.GARBAGE, 2, CURSOR, 3),
                         new FindPackMembers(1, List.of(PACK), CURSOR),
                         new FindPackedVersions(1, List.of(MEMBER)))) {

@@ -246,7 +246,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                     change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
             context.apply(change(() -> copies.expire(decider.logMs()), List::of));
         }
-        tables.dueCounter().advance(decider.logMs());
+        tables.dueCounter().advance(ChunkKeys.dueBefore(Math.max(0, decider.logMs()) + 1));
         return hasSweepWork();
     }
 

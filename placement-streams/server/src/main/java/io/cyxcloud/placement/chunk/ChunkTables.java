@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -62,7 +63,7 @@ final class ChunkTables implements ChunkState {
 
     ChunkTables(Rows rows, BiConsumer<ChunkId, ChunkRow> onWrite) {
         this.rows = rows;
-        this.dueCounter = new DueCounter(rows);
+        this.dueCounter = new DueCounter(rows, ChunkKeys.dueBefore(0));
         this.onWrite = onWrite;
     }
 

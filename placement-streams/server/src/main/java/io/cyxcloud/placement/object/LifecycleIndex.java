@@ -40,11 +40,16 @@ record LifecycleIndex(Rows rows, ObjectTables tables) {
     /** A key in the index. */
     record Entry(Bytes at, BucketId bucket, String key) {}
 
+    /** Returns the end of the entries that are due at a Unix time. */
+    static Bytes after(long nowMs) {
+        return new KeyBuilder('O').number(nowMs + 1).key();
+    }
+
     /** Returns entries that are due at a Unix time, from a key of the index on. */
     List<Entry> due(Bytes from, long nowMs, int countMax) {
         return rows.list(
                 from,
-                new KeyBuilder('O').number(nowMs + 1).key(),
+                after(nowMs),
                 countMax,
                 (at, _) -> {
                     Bytes withoutTime = suffix(at.get(), Long.BYTES);

@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.object;
 
+import java.util.concurrent.TimeoutException;
+import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectBody;
@@ -77,6 +79,7 @@ public final class ObjectView implements PartitionView {
     private final CloneScan inherited;
     private final PartitionDigester digests;
     private final CachedRowCounter<StoredSize> counts;
+private final DueCounter dueKeys;
 
     public ObjectView(
             OpenPartition<ObjectReply> open,
@@ -93,6 +96,7 @@ public final class ObjectView implements PartitionView {
         this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
         this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows);
         this.counts = new CachedRowCounter<>(open, rows, 'S', StoredSizes.CurrentTotal::new);
+this.dueKeys = rows.countDue(LifecycleIndex.after(0));
     }
 
     @Override
@@ -389,6 +393,21 @@ public final class ObjectView implements PartitionView {
     /** Returns whether idle ticks have yet to index some keys under changed lifecycle rules. */
     public boolean isLifecycleIndexOutdated() {
         return open.read(() -> tables.lifecycleIndex().isOutdated());
+    }
+
+    /**
+     * Returns the number of keys that are due for a lifecycle action.
+     *
+     * @throws TimeoutException after a {@link System#nanoTime}; the next call continues
+     */
+    public long dueKeyCount(long untilNs) throws TimeoutException {
+        while (!open.readBetweenCommands(
+                () -> dueKeys.advance(LifecycleIndex.after(ClockTable.read(rows).timeMs())))) {
+            if (System.nanoTime() - untilNs >= 0) {
+                throw new TimeoutException("the due keys are still being counted");
+            }
+        }
+        return dueKeys.count();
     }
 
     /** Starts a scan for items that lifecycle rules may expire. */

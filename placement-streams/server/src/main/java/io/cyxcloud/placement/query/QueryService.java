@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.query;
 
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.topic.Topics;
@@ -454,6 +455,8 @@ public final class QueryService implements MetadataRoute {
                             table == MetadataTable.OBJECTS
                                     ? served.object(partition).unpacked()
                                     : new StoredSize(served.chunk(partition).dueCount(), 0));
+            case FindDueKeyCount(int partition) ->
+                    new StoredSizeResponse(new StoredSize(served.object(partition).dueKeyCount(wait.deadlineNs()), 0));
             case FindPacks find -> served.chunk(find.partition()).packs(find);
             case FindPackMembers find -> served.chunk(find.partition()).members(find);
             case FindPackedVersions find -> {

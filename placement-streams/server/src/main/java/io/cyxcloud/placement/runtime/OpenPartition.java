@@ -187,7 +187,7 @@ public final class OpenPartition<R> {
      *
      * @throws NotServedException if the partition was closed
      */
-    <T extends @Nullable Object> T readBetweenCommands(Supplier<T> reader) {
+    public <T extends @Nullable Object> T readBetweenCommands(Supplier<T> reader) {
         return read(() -> locked(reader));
     }
 

@@ -44,6 +44,7 @@ public final class Rows {
     private final AtomicLong cachedBytes = new AtomicLong();
     private final NavigableMap<Bytes, QueueHead> queues = new ConcurrentSkipListMap<>();
     private @Nullable Bytes lastFound;
+    private @Nullable DueCounter dueCounter;
 
     public Rows(KeyValueStore<Bytes, byte[]> store) {
         this.store = store;
@@ -140,6 +141,12 @@ public final class Rows {
     /** Registers the digest scan that is notified of row changes. Null unregisters it. */
     public void setDigestScan(@Nullable DigestScan scan) {
         digestScan = scan;
+    }
+
+    /** Registers and returns the one counter that follows all writes, also those of a growth. */
+    public DueCounter countDue(Bytes first) {
+        dueCounter = new DueCounter(this, first);
+        return dueCounter;
     }
 
     /** Makes the scans that begin from now on skip some keys. Null shows all. */
@@ -277,6 +284,9 @@ public final class Rows {
         DigestScan active = digestScan;
         if (active != null && active.hasPassed(key)) {
             active.onRowChanged(key, store.get(key), row);
+        }
+        if (dueCounter != null && dueCounter.hasPassed(key)) {
+            dueCounter.onChanged(key, (row == null ? 0 : 1) - (store.get(key) == null ? 0 : 1));
         }
         store.put(key, row); // Unlike delete(), this does not read the row first.
         if (row != null) {

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -78,19 +79,23 @@ class LifecycleSweepTest {
                             return placement.partitionCount(topic);
                         }
                     };
+            var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
+            assertThat(counts.dueKeys(2)).isZero();
+            var _ = metadata.execute(lifecycle());
+            await().atMost(Duration.ofSeconds(30)).until(() -> counts.dueKeys(2) == 1_000); // the first slices
             try (LifecycleSweep _ =
                     LifecycleSweep.start(
                             placement.served(),
                             log,
                             System::currentTimeMillis,
                             Duration.ofMillis(10))) {
-                var _ = metadata.execute(lifecycle());
                 ListQuery all = new ListQuery(Given.BUCKET, "", "", "", 1_000);
                 await().atMost(Duration.ofSeconds(30))
                         .until(() -> metadata.list(all).entries().size() <= OBJECTS / 4);
                 assertThat(metadata.list(all).entries())
                         .hasSize(OBJECTS / 4)
                         .allMatch(object -> object.key().startsWith("kept/"));
+                assertThat(counts.dueKeys(2)).isZero();
                 assertThat(sent)
                         .filteredOn(ExpireVersion.class::isInstance)
                         .isNotEmpty()

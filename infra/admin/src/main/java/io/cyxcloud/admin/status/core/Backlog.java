@@ -16,7 +16,9 @@ public record Backlog(Kind kind, OptionalLong amount, OptionalDouble perSecond) 
         REPAIR("chunks"),
         REBALANCE("bytes"),
         DRAIN("bytes"),
-        PACKING("objects"),
+        REENCODING("bytes"),
+LIFECYCLE("keys"),
+PACKING("objects"),
         GARBAGE("streams"),
         REPLICATION("versions"),
         CHECKPOINT("bytes");

@@ -21,7 +21,7 @@ public final class KeySchedule {
     private KeySchedule() {}
 
     /**
-     * Returns the key's due time, or {@link Expirations#NEVER}.
+     * Returns the key's due time, {@link Expirations#NEVER}, or 0 if each scan must check it.
      *
      * @param newest returns up to a number of noncurrent versions and delete markers, newest first
      */
@@ -61,7 +61,7 @@ public final class KeySchedule {
             }
             times.add(expiryMs);
         }
-        return Math.max(0, times.build().reduce(Expirations.NEVER, Math::min));
+        return Math.max(1, times.build().reduce(Expirations.NEVER, Math::min));
     }
 
     /** A hold ends only with a write to the key. */
