@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import java.util.function.Supplier;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -48,10 +49,7 @@ final class Backpressure {
         BackgroundThread thread = new BackgroundThread("backpressure");
         thread.startVirtual(() -> {
             while (thread.pause(PERIOD)) {
-                if (isActive() || writeCount.sum() >= WRITES_PER_CHECK_MIN) {
-                    writeCount.reset();
-                    check(kafka, metadata);
-                }
+                poll(() -> readLog(kafka), () -> ReplicationProgress.readAll(metadata), System.currentTimeMillis());
             }
         });
         // Kafka's clients do not close on an interrupted thread.
@@ -82,16 +80,23 @@ final class Backpressure {
         }
     }
 
-    private void check(KafkaAccess kafka, Metadata metadata) {
-        try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
-            update(
-                    checkpoints.status(),
-                    ReplicationProgress.readAll(metadata),
-                    System.currentTimeMillis());
+    void poll(Supplier<CheckpointStatus> log, Supplier<List<ReplicationProgress>> replications, long nowMs) {
+        if (!isActive() && writeCount.sum() < WRITES_PER_CHECK_MIN) {
+            return;
+        }
+        writeCount.reset();
+        try {
+            update(log.get(), replications.get(), nowMs);
         } catch (RuntimeException e) {
             LOG.info("cannot read the backlogs, so they do not slow writes: {}", e.getMessage());
             logDelayMs = 0;
             bucketDelaysMs = Map.of();
+        }
+    }
+
+    private static CheckpointStatus readLog(KafkaAccess kafka) {
+        try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
+            return checkpoints.status();
         }
     }
 

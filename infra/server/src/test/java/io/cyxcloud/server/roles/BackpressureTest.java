@@ -2,6 +2,7 @@ package io.cyxcloud.server.roles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Supplier;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.jobs.replication.ReplicationProgress.State;
@@ -37,6 +38,33 @@ class BackpressureTest {
         assertThat(delayMs(7_000_000, State.COMPARED, 1, "")).as("throttled").isZero();
         assertThat(delayMs(7_000_000, State.COMPARED, 0, "")).isZero();
         assertThat(delayMs(9_000_000, State.PAUSED, 0, "")).isZero();
+    }
+
+    @Test
+    void pollsAfterAThousandWritesAndWhileItDelays() {
+        CheckpointStatus behind = log(8 * GIB, 4 * GIB, "");
+        assertThat(pollAfter(999, () -> behind)).as("not read").isZero();
+        assertThat(pollAfter(0, () -> behind)).isEqualTo(1_000);
+        assertThat(pollAfter(0, () -> log(0, 4 * GIB, ""))).isZero();
+        assertThat(pollAfter(0, () -> behind)).as("idle again").isZero();
+    }
+
+    @Test
+    void aFailedPollEndsTheDelayButNotThePolling() {
+        CheckpointStatus behind = log(8 * GIB, 4 * GIB, "");
+        Supplier<CheckpointStatus> failing = () -> { throw new IllegalStateException("no broker"); };
+        assertThat(pollAfter(1_000, () -> behind)).isEqualTo(1_000);
+        assertThat(pollAfter(0, failing)).isZero();
+        assertThat(pollAfter(1_000, () -> behind)).isEqualTo(1_000);
+    }
+
+    /** Returns the delay in ms of one more write. */
+    private long pollAfter(int writeCount, Supplier<CheckpointStatus> log) {
+        for (int i = 0; i < writeCount; i++) {
+            backpressure.onWrite("photos");
+        }
+        backpressure.poll(log, List::of, 1);
+        return backpressure.onWrite("photos").toMillis();
     }
 
     private long delayMs(long pending, State state, long rate, String problem) {
