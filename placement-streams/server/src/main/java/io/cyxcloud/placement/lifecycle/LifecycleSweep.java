@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Periodically scans the locally served object partitions for versions and uploads that lifecycle
  * rules expire, and appends a command for each. The partition decides each command by its own rules
  * and log time. A wrong local clock or a former owner therefore causes only commands without
- * effect. Runs on its own thread, throttled to a fifth of the time.
+ * effect. Runs on its own thread, for a fifth of the time if requests compete.
  */
 public final class LifecycleSweep implements AutoCloseable {
     private static final int IDLE_TO_WORK_RATIO = 4;
@@ -100,8 +100,8 @@ public final class LifecycleSweep implements AutoCloseable {
             }
             for (int i = 0; i < SLICES_PER_PASS_MAX && view.isLifecycleIndexOutdated(); i++) {
                 long beganNs = System.nanoTime();
-                apply(view, List.of(new IdleTick(new CommandId(UUID.randomUUID()))));
-                if (!rest(beganNs)) {
+                var tick = new IdleTick(new CommandId(UUID.randomUUID()));
+if (!rest(beganNs, apply(view, log, List.of(tick)))) {
                     return;
                 }
             }
@@ -110,9 +110,8 @@ public final class LifecycleSweep implements AutoCloseable {
             while (!ended) {
                 long beganNs = System.nanoTime();
                 Step step = scan.step(nowMs.getAsLong());
-                apply(view, step.due());
                 ended = step.finished();
-                if (!rest(beganNs)) {
+if (!rest(beganNs, apply(view, log, step.due()))) {
                     return;
                 }
             }
@@ -129,19 +128,21 @@ public final class LifecycleSweep implements AutoCloseable {
         }
     }
 
-    private boolean rest(long beganNs) throws InterruptedException {
-        return thread.pause(Duration.ofNanos((System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO));
+    private boolean rest(long beganNs, boolean wasAlone) throws InterruptedException {
+        long restNs = wasAlone ? 0 : (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
+return thread.pause(Duration.ofNanos(restNs));
     }
 
     /**
      * Appends the commands and waits until they are applied, so that the scan does not find the
-     * same items again.
+     * same items again. Returns whether there were any, and no request arrived meanwhile.
      */
-    private void apply(ObjectView view, List<? extends ObjectCommand> due)
+    static boolean apply(ObjectView view, CommandLog log, List<? extends ObjectCommand> due)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (due.isEmpty()) {
-            return;
-        }
+return false;
+}
+long waitCount = view.open().waitCount();
         List<CompletableFuture<LogPosition>> appends = new ArrayList<>();
         for (ObjectCommand command : due) {
             appends.add(
@@ -160,6 +161,7 @@ public final class LifecycleSweep implements AutoCloseable {
         CompletableFuture<Void> applied = view.open().whenApplied(last);
         try {
             applied.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+return view.open().waitCount() == waitCount + 1;
         } finally {
             view.open().cancelWait(applied);
         }

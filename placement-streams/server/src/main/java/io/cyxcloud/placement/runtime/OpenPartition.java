@@ -37,6 +37,7 @@ public final class OpenPartition<R> {
     private final @Nullable ReplyCache<R> outcomes;
     private final Map<AlertKind, Alert> alerts = new ConcurrentSkipListMap<>();
     private long applied;
+    private long waitCount;
     private Runnable onClose = () -> {};
     private volatile boolean closing; // Written while holding the monitor.
     private boolean closed; // guarded by storeLock
@@ -71,6 +72,7 @@ public final class OpenPartition<R> {
             if (closing) {
                 return CompletableFuture.failedFuture(new NotServedException(partition));
             }
+            waitCount++;
             if (applied < offset) {
                 if (waiters.size() >= WAITERS_MAX) {
                     return CompletableFuture.failedFuture(
@@ -85,6 +87,11 @@ public final class OpenPartition<R> {
         }
         done.complete(null);
         return done;
+    }
+
+    /** Counts the calls of {@link #whenApplied}, which each write and linearizable read makes. */
+    public synchronized long waitCount() {
+        return waitCount;
     }
 
     /** Returns the active alerts, ordered by kind. */

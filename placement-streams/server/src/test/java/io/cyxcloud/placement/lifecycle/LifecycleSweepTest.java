@@ -3,6 +3,8 @@ package io.cyxcloud.placement.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import java.util.function.Consumer;
 import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
@@ -65,20 +67,7 @@ class LifecycleSweepTest {
                                         new Always()));
             }
             List<Object> sent = new CopyOnWriteArrayList<>();
-            CommandLog log =
-                    new CommandLog() {
-                        @Override
-                        public <T> CompletableFuture<LogPosition> append(
-                                Topic<T> topic, int partition, byte[] key, T value) {
-                            sent.add(value);
-                            return placement.append(topic, partition, key, value);
-                        }
-
-                        @Override
-                        public int partitionCount(Topic<?> topic) {
-                            return placement.partitionCount(topic);
-                        }
-                    };
+            CommandLog log = observedLog(sent::add);
             var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
             assertThat(counts.dueKeys(2)).isZero();
             var _ = metadata.execute(lifecycle());
@@ -105,6 +94,33 @@ class LifecycleSweepTest {
                                         .equals(RequestOrigin.system("lifecycle", "b")));
             }
         }
+    }
+
+    @Test
+    void aStepNoticesTheRequestsThatCompeteWithIt() throws Exception {
+        try (var metadata = new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+            var view = placement.served().object(0);
+            var ticks = List.of(new IdleTick(command()));
+            CommandLog busy = observedLog(_ -> metadata.list(new ListQuery(Given.BUCKET, "", "", "", 1)));
+            assertThat(LifecycleSweep.apply(view, placement, ticks)).isTrue();
+            assertThat(LifecycleSweep.apply(view, busy, ticks)).isFalse();
+        }
+    }
+
+    private CommandLog observedLog(Consumer<Object> onAppend) {
+        return new CommandLog() {
+                        @Override
+                        public <T> CompletableFuture<LogPosition> append(
+                                Topic<T> topic, int partition, byte[] key, T value) {
+                            onAppend.accept(value);
+                            return placement.append(topic, partition, key, value);
+                        }
+
+                        @Override
+                        public int partitionCount(Topic<?> topic) {
+                            return placement.partitionCount(topic);
+                        }
+                    };
     }
 
     private static ConfigureBucket lifecycle() {

@@ -10,9 +10,12 @@ package io.cyxcloud.repair.core.reencode;
  */
 public record ReencodeLimits(long afterMs, long bytesPerHour, long keepOldMs) {
     public static final ReencodeLimits DEFAULT =
-            new ReencodeLimits(60_000, 100_000_000_000L, 900_000);
+            new ReencodeLimits(60_000, 4_000_000_000_000L, 900_000);
 
     private static final double HOUR_MS = 3_600_000;
+
+    /** A higher rate is for idle disks, so it falls steeply under load, as rebalancing does. */
+    private static final long LOADED_BYTES_PER_HOUR = 100_000_000_000L;
 
     public ReencodeLimits {
         if (afterMs < 0 || bytesPerHour < 0 || keepOldMs < 0) {
@@ -26,6 +29,7 @@ public record ReencodeLimits(long afterMs, long bytesPerHour, long keepOldMs) {
      * @param fraction the part of the budget that foreground load leaves, above 0 and at most 1
      */
     public long allottedMs(long bytes, double fraction) {
-        return Math.round(bytes * HOUR_MS / (bytesPerHour * fraction));
+        double loaded = Math.min(bytesPerHour, LOADED_BYTES_PER_HOUR) * fraction;
+return Math.round(bytes * HOUR_MS / Math.max(loaded, bytesPerHour * Math.pow(fraction, 3)));
     }
 }

@@ -78,6 +78,8 @@ class ReencodeScheduleTest {
         var limits = new ReencodeLimits(0, 3_600_000, 0);
         assertThat(limits.allottedMs(500, 1)).isEqualTo(500);
         assertThat(limits.allottedMs(500, 0.25)).isEqualTo(2_000);
+        assertThat(ReencodeLimits.DEFAULT.allottedMs(1_000_000_000, 1)).isEqualTo(900);
+        assertThat(ReencodeLimits.DEFAULT.allottedMs(12_000_000_000L, 0.12)).isEqualTo(3_600_000);
     }
 
     @Test
