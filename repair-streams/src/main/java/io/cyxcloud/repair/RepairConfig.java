@@ -70,8 +70,7 @@ public record RepairConfig(
             RepairBudget budget,
             BalanceLimits balance,
             ReencodeLimits reencode) {
-        return new RepairConfig(
-                stateDir, 1, 8, limits, budget, balance, reencode, dataPathFor(8));
+        return new RepairConfig(stateDir, 1, 8, limits, budget, balance, reencode, dataPathFor(8));
     }
 
     /** Each rebuild has one window of 14 shards in memory. */

@@ -107,18 +107,19 @@ public final class RepairService implements AutoCloseable {
             ChunkDirectory directory,
             Metadata metadata,
             Supplier<ClusterMap> map,
-            ThrottleFeed throttle, ShardTransport transport,
+            ThrottleFeed throttle,
+            ShardTransport transport,
             RepairListener listener) {
         StreamsClients clients = new StreamsClients();
         KafkaStreams streams =
-                    new KafkaStreams(
-                            RepairTopology.build(
-                                    config.limits(),
-                                    new RepairLoad(config.budget(), throttle),
-                                    map,
-                                    () -> log.partitionCount(Topics.CHUNK_EVENTS)),
-                            kafka.withShortTimeout().with(streamsProperties(config)),
-                            clients);
+                new KafkaStreams(
+                        RepairTopology.build(
+                                config.limits(),
+                                new RepairLoad(config.budget(), throttle),
+                                map,
+                                () -> log.partitionCount(Topics.CHUNK_EVENTS)),
+                        kafka.withShortTimeout().with(streamsProperties(config)),
+                        clients);
         RestartBackoff backoff = new RestartBackoff("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
             backoff.backoff(fault);

@@ -2,7 +2,6 @@ package io.cyxcloud.admin.status;
 
 import static io.cyxcloud.admin.status.StatusSource.await;
 
-import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.admin.quarantine.QuarantineLog;
 import io.cyxcloud.admin.status.StatusSource.Connection;
 import io.cyxcloud.admin.status.core.Backlog;
@@ -50,6 +49,7 @@ import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.PurgeClient;
 import io.cyxcloud.placement.client.StateCounts;
+import io.cyxcloud.placement.selection.core.StoredSchemes;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -224,19 +224,15 @@ public final class ClusterStatusReader implements AutoCloseable {
         this.queues =
                 Map.of(
                         Backlog.Kind.PACKING,
-                                query(from ->
-                                        from.counts()
-                                                .backlog(
-                                                        MetadataTable.OBJECTS,
-                                                        partitionCount(from))),
+                        query(from ->
+                                from.counts().backlog(MetadataTable.OBJECTS, partitionCount(from))),
                         Backlog.Kind.GARBAGE,
-                                query(from ->
-                                        from.counts()
-                                                .backlog(
-                                                        MetadataTable.CHUNKS,
-                                                        partitionCount(from))),
-                        Backlog.Kind.LIFECYCLE, query(from -> from.counts().dueKeys(partitionCount(from))),
-Backlog.Kind.REPLICATION, query(this::unreplicated));
+                        query(from ->
+                                from.counts().backlog(MetadataTable.CHUNKS, partitionCount(from))),
+                        Backlog.Kind.LIFECYCLE,
+                        query(from -> from.counts().dueKeys(partitionCount(from))),
+                        Backlog.Kind.REPLICATION,
+                        query(this::unreplicated));
         this.drains = source(this::connectDrains);
     }
 
@@ -363,8 +359,12 @@ Backlog.Kind.REPLICATION, query(this::unreplicated));
                                         ? map.last().map(_ -> 0L)
                                         : await(drains.start(), endNs).flatMap(bytes -> bytes);
                         case CHECKPOINT -> checkpoints.last().map(CheckpointStatus::overdueBytes);
-                        case REENCODING -> count.filter(one -> !one.recounting()).map(one -> StoredSchemes.of(nodes.map(), one.chunks()).bytesLeft());
-case LIFECYCLE, PACKING, GARBAGE, REPLICATION ->
+                        case REENCODING ->
+                                count.filter(one -> !one.recounting())
+                                        .map(one ->
+                                                StoredSchemes.of(nodes.map(), one.chunks())
+                                                        .bytesLeft());
+                        case LIFECYCLE, PACKING, GARBAGE, REPLICATION ->
                                 await(Objects.requireNonNull(reads.get(kind)), endNs);
                     };
             all.add(backlogs.observe(kind, amount, System.currentTimeMillis()));

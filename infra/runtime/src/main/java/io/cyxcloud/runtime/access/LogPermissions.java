@@ -91,7 +91,7 @@ public final class LogPermissions {
             // A rewrap changes secrets, and writes backup files again. Packing checks free space.
             case WORKER ->
                     client().read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
-.read(Topics.HEARTBEATS, Topics.ROLE_REPORTS)
+                            .read(Topics.HEARTBEATS, Topics.ROLE_REPORTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
                             .write(Topics.IDENTITY_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)
                             .write(Topics.ROLE_REPORTS)

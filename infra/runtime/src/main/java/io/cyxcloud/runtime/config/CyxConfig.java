@@ -309,7 +309,7 @@ public record CyxConfig(
                     Duration reencodeAfter,
             @Doc("maximum data per hour, without parity, that is re-encoded; 0: none")
                     @Default("4TB")
-ByteSize reencodeBytesPerHour,
+                    ByteSize reencodeBytesPerHour,
             @Doc(
                             "how long the old shards of re-encoded data are kept; must exceed the age of"
                                     + " any backup of the log that is to be restored")

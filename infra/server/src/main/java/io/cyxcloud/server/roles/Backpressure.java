@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import java.util.function.Supplier;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,10 @@ final class Backpressure {
         BackgroundThread thread = new BackgroundThread("backpressure");
         thread.startVirtual(() -> {
             while (thread.pause(PERIOD)) {
-                poll(() -> readLog(kafka), () -> ReplicationProgress.readAll(metadata), System.currentTimeMillis());
+                poll(
+                        () -> readLog(kafka),
+                        () -> ReplicationProgress.readAll(metadata),
+                        System.currentTimeMillis());
             }
         });
         // Kafka's clients do not close on an interrupted thread.
@@ -80,7 +83,10 @@ final class Backpressure {
         }
     }
 
-    void poll(Supplier<CheckpointStatus> log, Supplier<List<ReplicationProgress>> replications, long nowMs) {
+    void poll(
+            Supplier<CheckpointStatus> log,
+            Supplier<List<ReplicationProgress>> replications,
+            long nowMs) {
         if (!isActive() && writeCount.sum() < WRITES_PER_CHECK_MIN) {
             return;
         }

@@ -1,11 +1,11 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.repair.RepairService;
+import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
@@ -71,7 +71,8 @@ final class RepairRole {
                                     context.backgroundLog(),
                                     directory,
                                     metadata,
-                                    context.cluster()::map, throttle(config, context),
+                                    context.cluster()::map,
+                                    throttle(config, context),
                                     parts.add(
                                             UnreachableDiskReporter.wrap(
                                                     disks, context, RoleKind.REPAIR)),

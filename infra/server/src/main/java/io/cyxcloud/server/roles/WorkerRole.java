@@ -1,7 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import java.util.function.DoubleSupplier;
-import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.history.RestoreJob;
 import io.cyxcloud.admin.keys.KeyRewrap;
@@ -23,6 +21,7 @@ import io.cyxcloud.jobs.snapshot.ScheduleJob;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.clone.CloneCollector;
 import io.cyxcloud.placement.clone.Clones;
+import io.cyxcloud.repair.ThrottleFeed;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
@@ -40,6 +39,7 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /** Starts a worker, which runs jobs and releases the data of deleted snapshots. */
@@ -73,8 +73,8 @@ final class WorkerRole {
             PackerConfig packing = packer(config);
             BackgroundPacker packer = new BackgroundPacker(packing, storage::path);
             ThrottleFeed feed = RepairRole.throttle(config, context);
-DoubleSupplier throttle = () -> feed.get().ofCluster();
-Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
+            DoubleSupplier throttle = () -> feed.get().ofCluster();
+            Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
             for (JobKind kind : JobKind.values()) {
                 types.put(kind, type(kind, cluster, storage, packer, packing, throttle, meters));
             }
@@ -105,7 +105,8 @@ Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
             AdminCluster cluster,
             WorkerStorage storage,
             BackgroundPacker packer,
-            PackerConfig packing, DoubleSupplier throttle,
+            PackerConfig packing,
+            DoubleSupplier throttle,
             JobMeters meters)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
@@ -119,7 +120,9 @@ Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
                                     new MigrationJob(
                                             run, cluster.jobSecrets(), gateway, meters::add));
             case REPLICATION ->
-                    ReplicationJob.type(metadata, throttle,
+                    ReplicationJob.type(
+                            metadata,
+                            throttle,
                             job ->
                                     new ReplicationJob.Clients(
                                             cluster.shared(RawS3Client.class, gateway::get),

@@ -2,11 +2,11 @@ package io.cyxcloud.server.roles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.Supplier;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.jobs.replication.ReplicationProgress;
 import io.cyxcloud.jobs.replication.ReplicationProgress.State;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class BackpressureTest {
@@ -52,7 +52,10 @@ class BackpressureTest {
     @Test
     void aFailedPollEndsTheDelayButNotThePolling() {
         CheckpointStatus behind = log(8 * GIB, 4 * GIB, "");
-        Supplier<CheckpointStatus> failing = () -> { throw new IllegalStateException("no broker"); };
+        Supplier<CheckpointStatus> failing =
+                () -> {
+                    throw new IllegalStateException("no broker");
+                };
         assertThat(pollAfter(1_000, () -> behind)).isEqualTo(1_000);
         assertThat(pollAfter(0, failing)).isZero();
         assertThat(pollAfter(1_000, () -> behind)).isEqualTo(1_000);

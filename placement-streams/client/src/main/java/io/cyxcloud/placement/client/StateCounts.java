@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
@@ -14,6 +13,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectCounts;
@@ -111,7 +111,12 @@ public final class StateCounts implements AutoCloseable {
 
     /** Returns the number of keys that await lifecycle rules. Fails as {@link #objects} does. */
     public long dueKeys(int partitionCount) {
-        return sum(partitionCount, FindDueKeyCount::new, StoredSizeResponse.class, StoredSizeResponse::size).objectCount();
+        return sum(
+                        partitionCount,
+                        FindDueKeyCount::new,
+                        StoredSizeResponse.class,
+                        StoredSizeResponse::size)
+                .objectCount();
     }
 
     /** Returns the number of versions that await replication. Fails as {@link #objects} does. */

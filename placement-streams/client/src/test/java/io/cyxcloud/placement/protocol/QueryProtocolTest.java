@@ -2,7 +2,6 @@ package io.cyxcloud.placement.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.ObjectAttributes;
@@ -23,6 +22,7 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.api.query.MetadataQuery;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindInlineVersions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindPackMembers;
@@ -58,7 +58,7 @@ class QueryProtocolTest {
                         new FindInlineVersions(1, 2, CURSOR, 3),
                         new FindDueTransitions(1, 2, CURSOR),
                         new FindDueKeyCount(1),
-new FindBacklog(MetadataTable.CHUNKS, 1),
+                        new FindBacklog(MetadataTable.CHUNKS, 1),
                         new FindPacks(1, CompactionReason.GARBAGE, 2, CURSOR, 3),
                         new FindPackMembers(1, List.of(PACK), CURSOR),
                         new FindPackedVersions(1, List.of(MEMBER)))) {

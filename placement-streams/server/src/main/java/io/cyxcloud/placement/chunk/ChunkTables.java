@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -22,6 +21,7 @@ import io.cyxcloud.placement.row.ScanCursorRow;
 import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.row.WatermarkRow;
+import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
 import java.util.ArrayList;

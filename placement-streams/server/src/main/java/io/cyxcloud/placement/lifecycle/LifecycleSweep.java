@@ -101,7 +101,7 @@ public final class LifecycleSweep implements AutoCloseable {
             for (int i = 0; i < SLICES_PER_PASS_MAX && view.isLifecycleIndexOutdated(); i++) {
                 long beganNs = System.nanoTime();
                 var tick = new IdleTick(new CommandId(UUID.randomUUID()));
-if (!rest(beganNs, apply(view, log, List.of(tick)))) {
+                if (!rest(beganNs, apply(view, log, List.of(tick)))) {
                     return;
                 }
             }
@@ -111,7 +111,7 @@ if (!rest(beganNs, apply(view, log, List.of(tick)))) {
                 long beganNs = System.nanoTime();
                 Step step = scan.step(nowMs.getAsLong());
                 ended = step.finished();
-if (!rest(beganNs, apply(view, log, step.due()))) {
+                if (!rest(beganNs, apply(view, log, step.due()))) {
                     return;
                 }
             }
@@ -130,7 +130,7 @@ if (!rest(beganNs, apply(view, log, step.due()))) {
 
     private boolean rest(long beganNs, boolean wasAlone) throws InterruptedException {
         long restNs = wasAlone ? 0 : (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
-return thread.pause(Duration.ofNanos(restNs));
+        return thread.pause(Duration.ofNanos(restNs));
     }
 
     /**
@@ -140,9 +140,9 @@ return thread.pause(Duration.ofNanos(restNs));
     static boolean apply(ObjectView view, CommandLog log, List<? extends ObjectCommand> due)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (due.isEmpty()) {
-return false;
-}
-long waitCount = view.open().waitCount();
+            return false;
+        }
+        long waitCount = view.open().waitCount();
         List<CompletableFuture<LogPosition>> appends = new ArrayList<>();
         for (ObjectCommand command : due) {
             appends.add(
@@ -161,7 +161,7 @@ long waitCount = view.open().waitCount();
         CompletableFuture<Void> applied = view.open().whenApplied(last);
         try {
             applied.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-return view.open().waitCount() == waitCount + 1;
+            return view.open().waitCount() == waitCount + 1;
         } finally {
             view.open().cancelWait(applied);
         }

@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.object;
 
-import java.util.concurrent.TimeoutException;
-import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectBody;
@@ -60,9 +58,11 @@ import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.PartitionHistory;
 import io.cyxcloud.placement.runtime.PartitionView;
+import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.placement.store.Rows;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,7 @@ public final class ObjectView implements PartitionView {
     private final CloneScan inherited;
     private final PartitionDigester digests;
     private final CachedRowCounter<StoredSize> counts;
-private final DueCounter dueKeys;
+    private final DueCounter dueKeys;
 
     public ObjectView(
             OpenPartition<ObjectReply> open,
@@ -96,7 +96,7 @@ private final DueCounter dueKeys;
         this.inherited = new CloneScan(rows, Math.min(rowsAsOfMax, CloneScan.ROWS_MAX));
         this.digests = new PartitionDigester(MetadataTable.OBJECTS, open, rows);
         this.counts = new CachedRowCounter<>(open, rows, 'S', StoredSizes.CurrentTotal::new);
-this.dueKeys = rows.countDue(LifecycleIndex.after(0));
+        this.dueKeys = rows.countDue(LifecycleIndex.after(0));
     }
 
     @Override
@@ -402,7 +402,7 @@ this.dueKeys = rows.countDue(LifecycleIndex.after(0));
      */
     public long dueKeyCount(long untilNs) throws TimeoutException {
         while (!open.readBetweenCommands(
-                () -> dueKeys.advance(LifecycleIndex.after(ClockTable.read(rows).timeMs())))) {
+                () -> dueKeys.moveTo(LifecycleIndex.after(ClockTable.read(rows).timeMs())))) {
             if (System.nanoTime() - untilNs >= 0) {
                 throw new TimeoutException("the due keys are still being counted");
             }

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.topic.Topics;
@@ -22,6 +21,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletedVersion;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDeletionTimes;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDigest;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueTransitions;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindEntities;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindGenerations;
@@ -456,7 +456,9 @@ public final class QueryService implements MetadataRoute {
                                     ? served.object(partition).unpacked()
                                     : new StoredSize(served.chunk(partition).dueCount(), 0));
             case FindDueKeyCount(int partition) ->
-                    new StoredSizeResponse(new StoredSize(served.object(partition).dueKeyCount(wait.deadlineNs()), 0));
+                    new StoredSizeResponse(
+                            new StoredSize(
+                                    served.object(partition).dueKeyCount(wait.deadlineNs()), 0));
             case FindPacks find -> served.chunk(find.partition()).packs(find);
             case FindPackMembers find -> served.chunk(find.partition()).members(find);
             case FindPackedVersions find -> {

@@ -3,9 +3,6 @@ package io.cyxcloud.placement.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.events.object.ObjectCommand.IdleTick;
-import java.util.function.Consumer;
-import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -17,6 +14,7 @@ import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.CommandId;
@@ -25,6 +23,7 @@ import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.client.LifecycleDocument;
 import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.client.StateCounts;
 import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
 import java.time.Duration;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class LifecycleSweepTest {
@@ -71,7 +71,8 @@ class LifecycleSweepTest {
             var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
             assertThat(counts.dueKeys(2)).isZero();
             var _ = metadata.execute(lifecycle());
-            await().atMost(Duration.ofSeconds(30)).until(() -> counts.dueKeys(2) == 1_000); // the first slices
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> counts.dueKeys(2) == 1_000); // the first slices
             try (LifecycleSweep _ =
                     LifecycleSweep.start(
                             placement.served(),
@@ -98,10 +99,12 @@ class LifecycleSweepTest {
 
     @Test
     void aStepNoticesTheRequestsThatCompeteWithIt() throws Exception {
-        try (var metadata = new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+        try (var metadata =
+                new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
             var view = placement.served().object(0);
             var ticks = List.of(new IdleTick(command()));
-            CommandLog busy = observedLog(_ -> metadata.list(new ListQuery(Given.BUCKET, "", "", "", 1)));
+            CommandLog busy =
+                    observedLog(_ -> metadata.list(new ListQuery(Given.BUCKET, "", "", "", 1)));
             assertThat(LifecycleSweep.apply(view, placement, ticks)).isTrue();
             assertThat(LifecycleSweep.apply(view, busy, ticks)).isFalse();
         }
@@ -109,18 +112,18 @@ class LifecycleSweepTest {
 
     private CommandLog observedLog(Consumer<Object> onAppend) {
         return new CommandLog() {
-                        @Override
-                        public <T> CompletableFuture<LogPosition> append(
-                                Topic<T> topic, int partition, byte[] key, T value) {
-                            onAppend.accept(value);
-                            return placement.append(topic, partition, key, value);
-                        }
+            @Override
+            public <T> CompletableFuture<LogPosition> append(
+                    Topic<T> topic, int partition, byte[] key, T value) {
+                onAppend.accept(value);
+                return placement.append(topic, partition, key, value);
+            }
 
-                        @Override
-                        public int partitionCount(Topic<?> topic) {
-                            return placement.partitionCount(topic);
-                        }
-                    };
+            @Override
+            public int partitionCount(Topic<?> topic) {
+                return placement.partitionCount(topic);
+            }
+        };
     }
 
     private static ConfigureBucket lifecycle() {

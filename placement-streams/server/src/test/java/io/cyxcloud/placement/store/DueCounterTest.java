@@ -24,7 +24,7 @@ class DueCounterTest {
         assertThat(counter.advance(key(7_002))).as("does not start again").isTrue();
         assertThat(counter.count()).isEqualTo(7_000);
 
-        assertThat(counter.advance(key(11))).isTrue();
+        assertThat(counter.moveTo(key(11))).isTrue();
         assertThat(counter.count()).isEqualTo(10);
     }
 

@@ -30,6 +30,6 @@ public record ReencodeLimits(long afterMs, long bytesPerHour, long keepOldMs) {
      */
     public long allottedMs(long bytes, double fraction) {
         double loaded = Math.min(bytesPerHour, LOADED_BYTES_PER_HOUR) * fraction;
-return Math.round(bytes * HOUR_MS / Math.max(loaded, bytesPerHour * Math.pow(fraction, 3)));
+        return Math.round(bytes * HOUR_MS / Math.max(loaded, bytesPerHour * Math.pow(fraction, 3)));
     }
 }

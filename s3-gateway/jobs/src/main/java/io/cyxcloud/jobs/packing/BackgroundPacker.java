@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import java.util.function.DoubleSupplier;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -138,7 +138,10 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 config,
                                                 fenced,
                                                 TransitionPass.packsOf(path.get().packs(), fenced),
-                                                path.get().copier(), buckets, counts, throttle)
+                                                path.get().copier(),
+                                                buckets,
+                                                counts,
+                                                throttle)
                                         .run();
                 long moved = attempt("lifecycle transitions", pass, fenced, counts);
                 return new Outcome(moved, 0, false, counts.takeFailure());

@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import java.util.function.DoubleSupplier;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
@@ -42,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +95,7 @@ final class TransitionPass {
     private final StreamCopier copier;
     private final Map<BucketId, BucketRow> buckets;
     private final PackerCounts counts;
-private final DoubleSupplier throttle;
+    private final DoubleSupplier throttle;
     private final Map<Target, PackBatch> batches = new HashMap<>();
 
     /** Classes that could not be written. Their other transitions wait for the next pass. */
@@ -116,14 +116,15 @@ private final DoubleSupplier throttle;
             Packs packs,
             StreamCopier copier,
             Map<BucketId, BucketRow> buckets,
-            PackerCounts counts, DoubleSupplier throttle) {
+            PackerCounts counts,
+            DoubleSupplier throttle) {
         this.config = config;
         this.metadata = metadata;
         this.packs = packs;
         this.copier = copier;
         this.buckets = buckets;
         this.counts = counts;
-this.throttle = throttle;
+        this.throttle = throttle;
     }
 
     /** Returns access to the packs of a store. */
@@ -355,7 +356,8 @@ this.throttle = throttle;
             flush();
         }
         try {
-            TimeUnit.NANOSECONDS.sleep(pauseNanos(System.nanoTime() - resumedNanos, throttle.getAsDouble()));
+            TimeUnit.NANOSECONDS.sleep(
+                    pauseNanos(System.nanoTime() - resumedNanos, throttle.getAsDouble()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted between transitions");

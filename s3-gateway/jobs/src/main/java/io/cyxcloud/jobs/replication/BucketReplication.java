@@ -86,7 +86,7 @@ final class BucketReplication implements JobWork {
         this.ledger = new RunLedger(bucket.name(), MigrationProgress.START, this::log, _ -> {});
         ledger.limitRate(run.limit());
         this.share = share;
-this.worker = worker;
+        this.worker = worker;
         this.pageVersions = worker.pageVersions();
         this.slots = worker.slots().get(bucket.bucket());
         ReplicationJob.Clients clients = worker.connector().connect(parent);
@@ -177,7 +177,7 @@ this.worker = worker;
                         .toList();
         Link link = due.isEmpty() && scan.done() ? null : link(rules);
         if (link != null) {
-slotsPerKey = worker.slotsPerKey(due, metadata.logMs());
+            slotsPerKey = worker.slotsPerKey(due, metadata.logMs());
             boolean isHealthy = scan.done() && queues.stream().noneMatch(QueueReader::hasFailures);
             Set<String> retried =
                     due.stream()
@@ -297,7 +297,7 @@ slotsPerKey = worker.slotsPerKey(due, metadata.logMs());
             Link link, String key, Scope scope, long fromSequence, boolean clearsProblem)
             throws IOException {
         int slotCount = slotsPerKey;
-KeysInFlight.acquire(slots, slotCount);
+        KeysInFlight.acquire(slots, slotCount);
         try {
             new KeyReplication(link, key, scope)
                     .run(fromSequence)

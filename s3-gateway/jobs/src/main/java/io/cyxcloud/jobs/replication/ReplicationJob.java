@@ -1,7 +1,5 @@
 package io.cyxcloud.jobs.replication;
 
-import io.cyxcloud.placement.api.query.Unreplicated;
-import java.util.function.DoubleSupplier;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -16,6 +14,7 @@ import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.ListQuery;
+import io.cyxcloud.placement.api.query.Unreplicated;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,11 @@ public final class ReplicationJob implements JobWork {
      * @param slots bound the keys in flight, however many of a bucket's shares run here
      * @param throttle the fraction of its speed that requests leave to background work
      */
-    record Worker(Connector connector, int pageVersions, LoadingCache<BucketId, Semaphore> slots, DoubleSupplier throttle) {
+    record Worker(
+            Connector connector,
+            int pageVersions,
+            LoadingCache<BucketId, Semaphore> slots,
+            DoubleSupplier throttle) {
         /** Yielding delays the recovery point, and must end long before writers are slowed. */
         private static final long YIELD_MS_MAX = 10_000;
 
@@ -87,15 +91,15 @@ public final class ReplicationJob implements JobWork {
         return type(metadata, throttle, connector, ListQuery.KEYS_MAX);
     }
 
-    static JobType type(Metadata metadata, DoubleSupplier throttle, Connector connector, int pageVersions) {
+    static JobType type(
+            Metadata metadata, DoubleSupplier throttle, Connector connector, int pageVersions) {
         int keysMax = KeysInFlight.KEYS_MAX * ResourceBudget.ofProcess().scale();
         var worker =
                 new Worker(
                         connector,
                         pageVersions,
-                        Caffeine.newBuilder()
-                                .weakValues()
-                                .build(_ -> new Semaphore(keysMax, true)), throttle);
+                        Caffeine.newBuilder().weakValues().build(_ -> new Semaphore(keysMax, true)),
+                        throttle);
         return JobType.continuous(
                 job ->
                         job.spec().isShare()

@@ -222,7 +222,8 @@ class TransitionPassTest {
         var bucket =
                 new BucketRow(
                         "bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
-        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, () -> 1).run();
+        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, () -> 1)
+                .run();
     }
 
     private void transitionTo(String name) {

@@ -206,7 +206,9 @@ class ReplicationJobTest {
 
     private JobEngine engine(String name) {
         JobType type =
-                ReplicationJob.type(metadata, () -> name.equals("first") ? 0.125 : 1,
+                ReplicationJob.type(
+                        metadata,
+                        () -> name.equals("first") ? 0.125 : 1,
                         _ -> new ReplicationJob.Clients(client, MemoryGateway.connect(gateway)),
                         PAGE_VERSIONS);
         JobType idle = JobType.continuous(_ -> false, type.opener());

@@ -17,8 +17,8 @@ public record Backlog(Kind kind, OptionalLong amount, OptionalDouble perSecond) 
         REBALANCE("bytes"),
         DRAIN("bytes"),
         REENCODING("bytes"),
-LIFECYCLE("keys"),
-PACKING("objects"),
+        LIFECYCLE("keys"),
+        PACKING("objects"),
         GARBAGE("streams"),
         REPLICATION("versions"),
         CHECKPOINT("bytes");

@@ -425,7 +425,10 @@ public sealed interface MetadataQuery {
      */
     record FindDueTransitions(int partition, long nowMs, Bytes after) implements RelocationQuery {}
 
-    /** Requests the number of a partition's keys that are due for a lifecycle action. Not linearizable. */
+    /**
+     * Requests the number of a partition's keys that are due for a lifecycle action. Not
+     * linearizable.
+     */
     record FindDueKeyCount(int partition) implements RelocationQuery {}
 
     /** Requests the versions of those members whose bytes are still in their pack. */
