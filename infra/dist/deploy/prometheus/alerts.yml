@@ -31,7 +31,8 @@ groups:
           runbook: >-
             If a failed disk does not return within repair.grace, its shards are rebuilt on other disks. After an hour,
             either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare
-            disk. A cluster needs one more disk than its widest storage class has shards.
+            disk. A cluster needs one more disk than its widest storage class has shards. The class BACKUP counts
+            unreadable files of the log's backup or archive, which `./cyxcloud verify` lists.
       - alert: CyxCloudRedundancyUnknown
         expr: count(cyxcloud_cluster_chunks{state="unknown"}) > 0
         for: 30m
@@ -40,7 +41,7 @@ groups:
           summary: "The chunk counts have been incomplete for 30 minutes, and may omit unreadable data"
           runbook: >-
             `./cyxcloud verify` lists the data that is unreadable. The counts wait for the scan of a disk that failed or
-            returned, for a history trim, or for garbage collection after the metadata was rebuilt.
+            returned, or for garbage collection after the metadata was rebuilt.
       - alert: CyxCloudUnavailable
         expr: max(cyxcloud_cluster_state) == 2
         for: 2m

@@ -90,10 +90,9 @@ enum AlertRule {
                     all,
                     chunks.criticalCount() > 0,
                     "Chunks that cannot tolerate another loss: " + chunks.criticalCount());
+            long reducedCount = chunks.degradedCount() + chunks.lostBackupCount();
             REDUNDANCY_REDUCED.add(
-                    all,
-                    chunks.degradedCount() > 0,
-                    "Chunks with missing shards: " + chunks.degradedCount());
+                    all, reducedCount > 0, "Chunks with missing shards: " + reducedCount);
         }
         for (Alert alert : status.alerts()) {
             AlertRule rule =

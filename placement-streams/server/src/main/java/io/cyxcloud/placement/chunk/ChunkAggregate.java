@@ -12,6 +12,7 @@ import io.cyxcloud.events.log.OnDemandPunctuator;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.ChunkDecider;
@@ -161,8 +162,9 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     @Override
-    public boolean isGarbage(StreamRow stream) {
-        return !isDeletionHeld() && StreamFold.isGarbage(stream, logMs, limits());
+    public boolean isGarbage(StreamId stream, StreamRow row) {
+        return !isDeletionHeld()
+                && StreamFold.isGarbage(trims.afterScan(stream, row), logMs, limits());
     }
 
     @Override

@@ -26,7 +26,8 @@ import java.util.Set;
  * <ul>
  *   <li>those that a disk's scan has yet to visit;
  *   <li>committed ones whose acknowledgements are on their way;
- *   <li>due and erased ones, because a replay folds the deletions of garbage before its release.
+ *   <li>due, trimmed and erased ones, because a replay folds the deletions of garbage before its
+ *       release.
  * </ul>
  *
  * <p>If there are too many, the response says so, and omits the chunks that may only seem degraded.
@@ -77,7 +78,8 @@ final class ChunkCountQuery {
         if (budget > 0 && tally.counts().stream().anyMatch(ChunkCount::isDegraded)) {
             // A replay postpones the release of streams that were never committed.
             long aheadMs = hasErased ? status.limits().resendAfterMs() : 0;
-            tables.due(Math.max(1, logMs + aheadMs), budget).forEach(this::collect);
+            long untilMs = status.isTrimming() ? Long.MAX_VALUE - 1 : Math.max(1, logMs + aheadMs);
+            tables.due(untilMs, budget).forEach(this::collect);
         }
         inFlight.forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
         boolean mayHaveMoreGarbage = hasErased && collectErased();
@@ -104,14 +106,6 @@ final class ChunkCountQuery {
             tables.erased(wasOwned, CHUNKS_MAX / 2)
                     .forEach(chunk -> outdated.computeIfAbsent(chunk, tables::chunk));
         }
-        if (status.isTrimming()) {
-            // The trim may have ended the history window of any stream without an owner.
-            outdated.entrySet()
-                    .removeIf(one ->
-                            ChunkLevels.isErased(one.getValue().level())
-                                    && !tables.isOwned(one.getKey()));
-            return true;
-        }
         return outdated.entrySet().stream()
                 .anyMatch(one -> isDeleted(one.getKey(), one.getValue()));
     }
@@ -130,7 +124,9 @@ final class ChunkCountQuery {
                 ChunkLevels.isAwaited(row.level())
                         && !inFlight.contains(chunk)
                         && status.isNeeded(chunk, tables.stream(chunk.stream()));
-        return isDeleted(chunk, row) ? ChunkLevels.NONE : levels.of(row, unavailable, isLate);
+        return isDeleted(chunk, row)
+                ? ChunkLevels.NONE
+                : levels.of(chunk, row, unavailable, isLate);
     }
 
     /** Returns whether the chunk is garbage whose deletion was folded before its release. */
@@ -139,6 +135,6 @@ final class ChunkCountQuery {
                 !row.released() && ChunkLevels.hasGoneCopy(row)
                         ? tables.stream(chunk.stream())
                         : null;
-        return stream != null && status.isGarbage(stream);
+        return stream != null && status.isGarbage(chunk.stream(), stream);
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
 import io.cyxcloud.placement.chunk.core.GarbageLimits;
 import io.cyxcloud.placement.chunk.core.StreamFold;
@@ -35,13 +36,13 @@ public interface ChunkStatus {
     /** See {@link ChunkView#counts}. Call it within an atomic read of the partition. */
     ChunkCountsResponse counts(List<DiskInfo> located, long wallClockMs);
 
-    /** Returns whether garbage collection will release the stream. Thread-safe. */
-    boolean isGarbage(StreamRow stream);
+    /** Returns whether garbage collection will release the stream. Call it between commands. */
+    boolean isGarbage(StreamId stream, StreamRow row);
 
-    /** Returns whether a version that can still be read needs the chunk. Thread-safe. */
+    /** Returns whether a version that can still be read needs the chunk. */
     default boolean isNeeded(ChunkId chunk, @Nullable StreamRow stream) {
         return stream != null
                 && StreamFold.committedChunks(chunk.stream(), stream).contains(chunk.index())
-                && !isGarbage(stream);
+                && !isGarbage(chunk.stream(), stream);
     }
 }

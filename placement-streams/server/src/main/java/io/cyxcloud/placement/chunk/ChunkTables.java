@@ -115,7 +115,7 @@ final class ChunkTables implements ChunkState {
     }
 
     private void write(ChunkId chunk, ChunkRow before, ChunkRow row, boolean isCommitted) {
-        ChunkRow after = row.withLevel(levels.of(row, unavailable, isCommitted));
+        ChunkRow after = row.withLevel(levels.of(chunk, row, unavailable, isCommitted));
         if (after.equals(before)) {
             return;
         }
@@ -135,7 +135,7 @@ final class ChunkTables implements ChunkState {
         onWrite.accept(chunk, after);
     }
 
-    boolean isOwned(ChunkId chunk) {
+    private boolean isOwned(ChunkId chunk) {
         StreamRow stream = stream(chunk.stream());
         return stream != null && stream.isOwned();
     }

@@ -125,15 +125,20 @@ final class TrimScan {
     void applyTo(StreamId stream) {
         StreamRow row = tables.stream(stream);
         if (row != null && row.phase() == StreamPhase.KEPT) {
-            PackRow pack = row.pack();
-            tables.replace(
-                    stream,
-                    row,
-                    pack == null
-                            ? StreamFold.trimmed(
-                                    StreamFold.rescheduled(row, limits.get()), trims, limits.get())
-                            : packs.settle(stream, row, pack, trims));
+            tables.replace(stream, row, trimmed(stream, row));
         }
+    }
+
+    /** Returns a stream's row as the scan will leave it. An atomic read may call this. */
+    StreamRow afterScan(StreamId stream, StreamRow row) {
+        return isPending() && row.phase() == StreamPhase.KEPT ? trimmed(stream, row) : row;
+    }
+
+    private StreamRow trimmed(StreamId stream, StreamRow row) {
+        PackRow pack = row.pack();
+        return pack == null
+                ? StreamFold.trimmed(StreamFold.rescheduled(row, limits.get()), trims, limits.get())
+                : packs.settle(stream, row, pack, trims);
     }
 
     /** Scans the next part of the due index. */

@@ -38,12 +38,12 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                     ChunkRow row = ChunkView.CHUNK.decode(value).withLevel(ChunkLevels.NONE);
                     StreamRow stream = tables.stream(chunk.stream());
                     if (stream == null
-                            || !status.isGarbage(stream)
+                            || !status.isGarbage(chunk.stream(), stream)
                             || row.holders().stream()
                                     .noneMatch(one -> one.state() == ShardState.GONE)) {
                         tally.add(
                                 row,
-                                levels.of(row, unavailable, status.isNeeded(chunk, stream)),
+                                levels.of(chunk, row, unavailable, status.isNeeded(chunk, stream)),
                                 1);
                     }
                     for (DiskId disk : unavailable.draining()) {

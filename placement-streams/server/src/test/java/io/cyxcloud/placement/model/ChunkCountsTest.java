@@ -23,6 +23,7 @@ import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
@@ -31,9 +32,16 @@ import io.cyxcloud.placement.api.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.store.KeyBuilder;
 import io.cyxcloud.testkit.RecordCopy;
+import io.cyxcloud.testkit.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -174,11 +182,74 @@ class ChunkCountsTest {
 
         at.broadcast(() -> new TrimHistory(at.command(), 0, "test"));
         at.chunks.drain();
-        assertThat(lostCount(at)).isOne();
-        assertThat(counts(at).recounting()).isTrue();
+        assertCounts(at, 3, 1);
         at.sweep();
         assertCounts(at, 3, 1);
         assertThat(at.chunks.rows("e")).hasSize(1);
+    }
+
+    /** The model is a list of the versions that can be read, with the shards that they have. */
+    @Test
+    void theCountsAreExactAtEveryStepOfATrim(@TempDir Path directory) {
+        record Version(String key, boolean isBackup, int shardCount) {}
+        long seed = Seeds.next();
+        Random random = new Random(seed);
+        PackFixture at = new PackFixture(directory);
+        List<Version> current = new ArrayList<>();
+        Map<Version, Long> removedMs = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            at.nowMs += 10_000;
+            switch (random.nextInt(6)) {
+                case 0, 1 -> {
+                    var one = new Version("k" + step, random.nextInt(4) == 0, random.nextInt(7));
+                    StreamId stream =
+                            !one.isBackup() && random.nextBoolean()
+                                    ? at.putPack(one.key())
+                                    : putStream(at, one.key(), one.isBackup(), step);
+                    acknowledge(at, stream, 6);
+                    erase(at, stream, 6 - one.shardCount());
+                    current.add(one);
+                }
+                case 2 -> {
+                    if (!current.isEmpty()) {
+                        Version one = current.remove(random.nextInt(current.size()));
+                        at.delete(one.key());
+                        removedMs.put(one, at.nowMs);
+                    }
+                }
+                case 3 -> {
+                    long keepMs = 5_000 + 10_000L * random.nextInt(20);
+                    at.broadcast(() -> new TrimHistory(at.command(), keepMs, "test"));
+                    removedMs.values().removeIf(atMs -> atMs < at.nowMs - keepMs);
+                }
+                case 4 -> at.chunks.restart();
+                default -> at.sweep();
+            }
+            at.broadcast(() -> new IdleTick(at.command()));
+            at.chunks.drain();
+
+            Map<String, Long> expected = new HashMap<>();
+            Stream.concat(current.stream(), removedMs.keySet().stream())
+                    .filter(one -> one.shardCount() < 6)
+                    .map(one ->
+                            one.isBackup() && one.shardCount() < 4
+                                    ? "0 of 1"
+                                    : one.shardCount() + " of 6")
+                    .forEach(level -> expected.merge(level, 1L, Long::sum));
+            ChunkCountsResponse response = counts(at);
+            Map<String, Long> counted = new HashMap<>();
+            for (ChunkCount one : response.counts()) {
+                if (one.isDegraded()) {
+                    counted.merge(
+                            one.availableCount() + " of " + one.shardCount(),
+                            one.chunkCount(),
+                            Long::sum);
+                }
+            }
+            String hint = "-Dseed=" + seed + " step " + step;
+            assertThat(counted).as(hint).isEqualTo(expected);
+            assertThat(response.recounting()).as(hint).isFalse();
+        }
     }
 
     @Test
@@ -292,16 +363,37 @@ class ChunkCountsTest {
 
     private static Streamed acknowledged(PackFixture at, int shardCount) {
         Streamed body = at.streamed();
-        StreamId stream = body.streams().getFirst().stream();
-        for (int index = 0; index < shardCount; index++) {
-            at.shardEvents.append(StreamWrites.stored(stream, index, at.nowMs), at.nowMs);
-        }
+        acknowledge(at, body.streams().getFirst().stream(), shardCount);
         return body;
     }
 
+    private static void acknowledge(PackFixture at, StreamId stream, int shardCount) {
+        for (int index = 0; index < shardCount; index++) {
+            at.shardEvents.append(StreamWrites.stored(stream, index, at.nowMs), at.nowMs);
+        }
+    }
+
+    private static StreamId putStream(PackFixture at, String key, boolean isBackup, int number) {
+        long prefix = isBackup ? SystemBucket.STREAM_PREFIX : 1;
+        var stream =
+                new StreamId(
+                        new UUID(prefix << 40 | SystemBucket.STREAM_UUID_VERSION << 12, number));
+        at.placements.append(
+                StreamWrites.placed(stream, at.nowMs, at.nowMs + PackFixture.LEASE_MS), at.nowMs);
+        at.put(
+                key,
+                new Streamed(List.of(RecordCopy.with(Given.stream(number, 400), "stream", stream))),
+                0);
+        return stream;
+    }
+
     private static void erase(PackFixture at, StreamId stream) {
+        erase(at, stream, 3);
+    }
+
+    private static void erase(PackFixture at, StreamId stream, int shardCount) {
         var chunk = new ChunkId(stream, 0);
-        for (int index = 0; index < 3; index++) {
+        for (int index = 0; index < shardCount; index++) {
             at.shardEvents.append(
                     new ShardDeleted(
                             new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),

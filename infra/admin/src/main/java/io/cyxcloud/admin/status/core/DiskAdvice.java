@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ public final class DiskAdvice {
         if (chunks.recounting()) {
             return Optional.of(RedundancySummary.RECOUNTING);
         }
-        if (chunks.degradedCount() + chunks.lostCount() > 0) {
+        if (chunks.all().stream().anyMatch(ChunkCount::isDegraded)) {
             return Optional.of("repair has not finished");
         }
         if (chunks.all().stream().anyMatch(one -> !one.settling() && one.lossesSurvived() < 1)) {

@@ -76,6 +76,11 @@ public record HealthVerdict(State state, List<String> reasons) {
                     redundancy.degradedCount(),
                     "chunk is missing shards",
                     "chunks are missing shards");
+            add(
+                    warnings,
+                    redundancy.lostBackupCount(),
+                    "chunk of the log's backup is unreadable",
+                    "chunks of the log's backup are unreadable");
             if (redundancy.recounting()) {
                 warnings.add(RedundancySummary.RECOUNTING);
             }

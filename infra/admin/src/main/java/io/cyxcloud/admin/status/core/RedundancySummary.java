@@ -78,9 +78,14 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean r
         return sum(count -> count.isDegraded() && count.lossesSurvived() == 0);
     }
 
-    /** Returns the number of unreadable chunks. */
+    /** Returns the number of unreadable chunks of users' data. */
     public long lostCount() {
-        return sum(count -> count.isDegraded() && count.lossesSurvived() < 0);
+        return sum(count -> count.isDegraded() && count.lossesSurvived() < 0) - lostBackupCount();
+    }
+
+    /** Returns the number of unreadable chunks of the log's backup and archive. */
+    public long lostBackupCount() {
+        return sum(count -> count.coding().equals(ChunkCoding.LOST_BACKUP));
     }
 
     public long chunkCount() {

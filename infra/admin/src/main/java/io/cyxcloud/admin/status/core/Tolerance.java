@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.Protection.Domains;
 import io.cyxcloud.placement.selection.core.StandardClass;
@@ -94,6 +95,7 @@ public record Tolerance(List<Domains> domains, String statement) {
                                 .count();
         return chunks.all().stream()
                 .filter(level -> !level.settling())
+                .filter(level -> !level.coding().equals(ChunkCoding.LOST_BACKUP))
                 .mapToInt(level -> Math.max(0, level.survived(kind) - doubtful))
                 .reduce(layout.dataSurvives(), Math::min);
     }

@@ -42,6 +42,7 @@ public record StoredSchemes(List<Entry> entries) {
             }
         }
         bytes.remove(ChunkCoding.UNKNOWN);
+        bytes.remove(ChunkCoding.LOST_BACKUP);
         return new StoredSchemes(
                 bytes.entrySet().stream()
                         .map(sum ->

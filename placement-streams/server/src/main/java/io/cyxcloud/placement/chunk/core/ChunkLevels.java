@@ -2,10 +2,12 @@ package io.cyxcloud.placement.chunk.core;
 
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.row.ChunkRow;
@@ -38,6 +40,7 @@ public final class ChunkLevels {
     private static final int SETTLING = 2;
     private static final int AWAITED = 4;
     private static final int ERASED = 8;
+    private static final int LOST_BACKUP = 16;
     private static final List<FailureDomain> KINDS = List.of(FailureDomain.values());
 
     /** Each disk's domain of each kind, as a number. */
@@ -78,7 +81,14 @@ public final class ChunkLevels {
         return row.holders().stream().anyMatch(copy -> copy.state() == ShardState.GONE);
     }
 
-    /** Returns a chunk's level. If it is awaited, its unacknowledged shards count as missing. */
+    /** Returns a chunk's level, which keeps unreadable backup files apart from users' data. */
+    public long of(ChunkId chunk, ChunkRow row, UnavailableDisks unavailable, boolean isCommitted) {
+        long level = of(row, unavailable, isCommitted);
+        boolean isLost = level != NONE && (level & SETTLING) == 0 && field(level, 2) == 0;
+        return isLost && SystemBucket.owns(chunk.stream()) ? level | LOST_BACKUP : level;
+    }
+
+    /** Returns a row's level. If it is awaited, its unacknowledged shards count as missing. */
     public long of(ChunkRow row, UnavailableDisks unavailable, boolean isCommitted) {
         if (isCommitted && isUnconfirmed(row)) {
             return COUNTED | AWAITED | of(ChunkFold.evaluateOverdue(row), unavailable, false);
@@ -106,6 +116,10 @@ public final class ChunkLevels {
 
     /** Describes the chunks of one coding and level. */
     static ChunkCount count(ChunkCoding coding, long level, long chunkCount, long dataBytes) {
+        if ((level & LOST_BACKUP) != 0) {
+            return new ChunkCount(
+                    ChunkCoding.LOST_BACKUP, 0, -1, false, chunkCount, dataBytes, List.of());
+        }
         List<Integer> survived =
                 level < pack(3, 1)
                         ? List.of()
