@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -188,11 +189,16 @@ public final class LogReader implements AutoCloseable {
     /** Reads at least to the current end offsets. Reading can continue afterwards. */
     public void catchUp(Sink sink) {
         Map<TopicPartition, Long> ends = endOffsets(assignment());
-        while (!stopped
-                && ends.entrySet().stream()
-                        .anyMatch(end -> position(end.getKey()) < end.getValue())) {
-            nextBatch().forEach(sink::accept);
-        }
+        LongSupplier behind =
+                () ->
+                        stopped
+                                ? 0
+                                : ends.entrySet().stream()
+                                        .mapToLong(end ->
+                                                Math.max(
+                                                        0, end.getValue() - position(end.getKey())))
+                                        .sum();
+        var _ = read(behind, _ -> true, () -> nextBatch().forEach(sink::accept));
     }
 
     /** Returns the other partitions of the selected topics that can grow. Does not block. */
@@ -243,20 +249,28 @@ public final class LogReader implements AutoCloseable {
      * @throws TimeoutException if no partition advances for a minute
      */
     public boolean readTo(Map<TopicPartition, Long> ends, LongPredicate proceed, Sink sink) {
-        long progressNs = System.nanoTime();
-        long remaining = pauseFinished(ends);
-        while (remaining > 0 && !stopped && proceed.test(remaining)) {
-            ConsumerRecords<byte[], byte[]> batch = nextBatch();
-            for (TopicPartition partition : batch.partitions()) {
-                long end = ends.getOrDefault(partition, 0L);
-                for (ConsumerRecord<byte[], byte[]> record : batch.records(partition)) {
-                    if (record.offset() < end) {
-                        sink.accept(record);
-                    }
+        return read(() -> pauseFinished(ends), proceed, () -> readBatch(ends, sink));
+    }
+
+    private void readBatch(Map<TopicPartition, Long> ends, Sink sink) {
+        ConsumerRecords<byte[], byte[]> batch = nextBatch();
+        for (TopicPartition partition : batch.partitions()) {
+            long end = ends.getOrDefault(partition, 0L);
+            for (ConsumerRecord<byte[], byte[]> record : batch.records(partition)) {
+                if (record.offset() < end) {
+                    sink.accept(record);
                 }
             }
+        }
+    }
+
+    private boolean read(LongSupplier behind, LongPredicate proceed, Runnable readBatch) {
+        long progressNs = System.nanoTime();
+        long remaining = behind.getAsLong();
+        while (remaining > 0 && !stopped && proceed.test(remaining)) {
+            readBatch.run();
             long before = remaining;
-            remaining = pauseFinished(ends);
+            remaining = behind.getAsLong();
             if (remaining < before) {
                 progressNs = System.nanoTime();
             } else if (System.nanoTime() - progressNs > STALL_TIMEOUT.toNanos()) {

@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Documents;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.Jobs;
@@ -159,6 +160,7 @@ public final class ClusterRoutes {
                             progress.print(
                                     "waiting for a metadata instance that runs with log.checkpoints=true");
                         }
+                        var outage = new OutageWait(progress::print);
                         CheckpointStatus done =
                                 client.request(
                                         request.truncate(),
@@ -167,7 +169,10 @@ public final class ClusterRoutes {
                                                 progress.print(
                                                         now.activity().isEmpty()
                                                                 ? now.failure()
-                                                                : now.activity()));
+                                                                : now.activity()),
+                                        () -> {
+                                            var _ = outage.attempt(client::status);
+                                        });
                         return new Jobs.Outcome("checkpoint " + done.checkpointNumber(), log(done));
                     }
                 };

@@ -78,7 +78,9 @@ final class RetiredKeys {
         requireUnneeded(versions);
         if (config.log().checkpoints()) { // A recovery must have the rewrapped keys.
             try (CheckpointClient checkpoints = new CheckpointClient(context.kafka())) {
-                var _ = checkpoints.request(false, CHECKPOINT_TIMEOUT, _ -> {});
+                var _ =
+                        checkpoints.request(
+                                false, CHECKPOINT_TIMEOUT, _ -> {}, checkpoints::status);
             }
         }
         // This finds processes that still write with an old key file, and restores in flight.

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.disks;
 
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.admin.cluster.MachineReport;
 import io.cyxcloud.cli.options.AdminOptions;
@@ -283,9 +284,10 @@ public final class MachineCommand implements Callable<Integer> {
     private boolean followDrain(AdminClient client, String name)
             throws IOException, InterruptedException {
         String lastLine = "";
+        var outage = new OutageWait(line -> Terminal.note(spec, line));
         while (true) {
             ClusterApi.DiskDetail node =
-                    client.call(ClusterApi.DISK, new ClusterApi.DiskName(name));
+                    outage.retry(() -> client.call(ClusterApi.DISK, new ClusterApi.DiskName(name)));
             if (node.drain() != ClusterApi.DrainState.DRAINING) {
                 return node.drain() != ClusterApi.DrainState.NONE;
             }
@@ -304,10 +306,11 @@ public final class MachineCommand implements Callable<Integer> {
         if (member.holdsLog()) {
             Terminal.write(spec, "waiting for the log replicas to move\n");
         }
+        var outage = new OutageWait(line -> Terminal.note(spec, line));
         while (member.holdsLog()) {
             boolean wasDraining = member.draining(); // this machine's roster may be behind
             Thread.sleep(POLL_INTERVAL);
-            member = client.call(ClusterApi.MACHINE, request);
+            member = outage.retry(() -> client.call(ClusterApi.MACHINE, request));
             if (wasDraining && !member.draining()) {
                 throw new OperatorException("the drain of " + name + " was cancelled");
             }

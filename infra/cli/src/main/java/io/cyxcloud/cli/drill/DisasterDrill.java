@@ -224,9 +224,9 @@ public final class DisasterDrill {
     }
 
     private static void checkpoint(KafkaAccess kafka, boolean truncate)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         try (CheckpointClient checkpoints = new CheckpointClient(kafka)) {
-            var _ = checkpoints.request(truncate, BACKUP_TIMEOUT, _ -> {});
+            var _ = checkpoints.request(truncate, BACKUP_TIMEOUT, _ -> {}, checkpoints::status);
         }
     }
 

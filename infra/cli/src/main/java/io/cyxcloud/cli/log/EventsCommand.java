@@ -1,11 +1,13 @@
 package io.cyxcloud.cli.log;
 
 import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.events.EventApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
+import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -24,8 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -173,7 +177,7 @@ public final class EventsCommand implements Callable<Integer> {
     }
 
     private void follow(KafkaAccess access, List<Topic<?>> selected, EventTail.From start)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         CountDownLatch finished = new CountDownLatch(1);
         AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
         for (Topic<?> topic : selected) {
@@ -190,7 +194,14 @@ public final class EventsCommand implements Callable<Integer> {
                         }
                     });
         }
-        finished.await(); // Returns when stdout is closed or a tail fails. Ctrl-C ends the process.
+        var outage = new OutageWait(System.err::println);
+        var probed = new TopicPartition(selected.getFirst().name(), 0);
+        try (RecordCursor probe = RecordCursor.committed(access)) {
+            // Ends when stdout is closed or a tail fails. A tail does not notice an outage.
+            while (!finished.await(5, TimeUnit.SECONDS)) {
+                var _ = outage.attempt(() -> probe.open(probed));
+            }
+        }
         RuntimeException failed = failure.get();
         if (failed != null && !out.checkError()) {
             throw failed;

@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.migrate;
 
 import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.migration.MigrationApi;
 import io.cyxcloud.cli.options.AdminJobs;
@@ -114,6 +115,8 @@ final class MigrationRuns {
         for (String bucket : List.copyOf(buckets)) {
             try {
                 step.run(bucket);
+            } catch (OutageWait.ExpiredException e) {
+                throw e; // Each other bucket would wait as long.
             } catch (OperatorException e) {
                 report.add(
                         new MigrationFinding(

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.objects;
 
 import io.cyxcloud.admin.api.AdminClient;
-import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.purge.PurgeApi;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,7 +25,7 @@ final class PurgeWait {
 
     /**
      * Waits for the purges and requests for a pass that are pending now, and prints each new cause
-     * of the wait. It keeps waiting while the cluster is unavailable.
+     * of the wait.
      *
      * @return the exit status
      */
@@ -33,26 +33,22 @@ final class PurgeWait {
         long startNs = System.nanoTime();
         PurgeApi.Ticket ticket = PurgeApi.Ticket.NOW;
         String printed = "";
+        var outage = new OutageWait(progress::println);
         while (true) {
-            String cause;
-            try {
-                PurgeApi.Completion now = client.call(PurgeApi.COMPLETION, ticket);
+            PurgeApi.Ticket request = ticket;
+            PurgeApi.Completion now =
+                    outage.attempt(() -> client.call(PurgeApi.COMPLETION, request)).orElse(null);
+            if (now != null) {
                 if (now.complete()) {
                     return 0;
                 }
                 ticket = now.ticket();
-                cause = now.waitingFor();
-            } catch (AdminException e) {
-                if (e.status() != 503) {
-                    throw e;
+                if (!now.waitingFor().equals(printed)) {
+                    printed = now.waitingFor();
+                    progress.println("waiting for " + printed);
                 }
-                cause = "the cluster to respond";
             }
-            if (!cause.equals(printed)) {
-                progress.println("waiting for " + cause);
-                progress.flush();
-                printed = cause;
-            }
+            progress.flush();
             if (seconds != null
                     && System.nanoTime() - startNs > TimeUnit.SECONDS.toNanos(seconds)) {
                 progress.println(

@@ -2,6 +2,7 @@ package io.cyxcloud.cli.objects;
 
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
@@ -94,9 +95,10 @@ public final class TrimHistoryCommand implements Callable<Integer> {
     private void follow(AdminClient client, HistoryApi.Space before)
             throws IOException, InterruptedException {
         HistoryApi.Space last = before;
+        var outage = new OutageWait(line -> Terminal.note(spec, line));
         for (int idlePolls = 0; idlePolls < IDLE_POLLS_MAX; idlePolls++) {
             Thread.sleep(POLL);
-            HistoryApi.Space now = client.call(HistoryApi.SPACE, None.VALUE);
+            HistoryApi.Space now = outage.retry(() -> client.call(HistoryApi.SPACE, None.VALUE));
             if (now.liveBytes() < last.liveBytes() || now.usedBytes() < last.usedBytes()) {
                 idlePolls = 0;
                 Terminal.print(spec, progress(before, now));

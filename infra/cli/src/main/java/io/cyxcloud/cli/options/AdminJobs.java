@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.admin.api.AdminClient;
-import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobState;
@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 /** Follows the jobs of the admin API. */
 public final class AdminJobs {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int POLLS_PER_NOTICE = 10;
 
     private AdminJobs() {}
@@ -122,38 +121,26 @@ public final class AdminJobs {
         return isStored(job) && job.state() == JobState.RUNNING && job.worker().isEmpty();
     }
 
-    /**
-     * Waits for the end of a job, also through an outage of the cluster. Ctrl-C leaves it running.
-     */
+    /** Waits for the end of a job, also through a short outage. Ctrl-C leaves it running. */
     public static JobApi.Job follow(
             AdminClient client, JobApi.Job started, Consumer<JobApi.Output> onOutput)
             throws IOException, InterruptedException {
         long lineCount = 0;
+        var outage = new OutageWait(System.err::println);
         for (int poll = 1; ; poll++) {
-            String notice;
-            try {
-                JobApi.Output output =
-                        client.call(
-                                JobApi.OUTPUT, new JobApi.OutputRequest(started.id(), lineCount));
-                JobApi.Job job = output.job();
-                if (job.startedMs() != started.startedMs()) {
-                    throw new OperatorException("a later job has replaced " + job.id());
-                }
-                onOutput.accept(output);
-                lineCount += output.lines().size();
-                if (job.state().hasEnded()) {
-                    return job;
-                }
-                notice = isQueued(job) || job.state() == JobState.PAUSED ? describe(job) : "";
-            } catch (AdminException e) {
-                if (e.status() != 503 || !isStored(started)) {
-                    throw e;
-                }
-                notice = "waiting for the cluster to respond";
-                Thread.sleep(RETRY_AFTER);
+            var request = new JobApi.OutputRequest(started.id(), lineCount);
+            JobApi.Output output = outage.retry(() -> client.call(JobApi.OUTPUT, request));
+            JobApi.Job job = output.job();
+            if (job.startedMs() != started.startedMs()) {
+                throw new OperatorException("a later job has replaced " + job.id());
             }
-            if (poll % POLLS_PER_NOTICE == 0 && !notice.isEmpty()) {
-                System.err.println(notice);
+            onOutput.accept(output);
+            lineCount += output.lines().size();
+            if (job.state().hasEnded()) {
+                return job;
+            }
+            if (poll % POLLS_PER_NOTICE == 0 && (isQueued(job) || job.state() == JobState.PAUSED)) {
+                System.err.println(describe(job));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.status.StatusReport;
 import io.cyxcloud.backup.growth.GrowingTopics;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
@@ -8,7 +9,6 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.row.GrowthPhase;
 import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.client.StateCounts;
@@ -16,6 +16,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class GrowCommand implements Callable<Integer> {
-    /** Long enough for a restart of the only server. */
-    private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -60,20 +60,23 @@ final class GrowCommand implements Callable<Integer> {
 
     @Mixin private BrokerOptions broker;
 
+    private final OutageWait outage = new OutageWait(line -> Terminal.note(spec, line));
+
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         CyxConfig config = broker.awaitCluster("topics");
         try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
             start(BrokerLink.access(config.kafka()), metadata);
             follow(metadata);
             return 0;
-        } catch (LogUnavailableException | MetadataUnavailableException e) {
+        } catch (LogUnavailableException e) {
             throw new OperatorException(
                     e.getMessage() + ". Check 'cyxcloud status', and run this command again", e);
         }
     }
 
-    private void start(KafkaAccess kafka, StateCounts metadata) throws InterruptedException {
+    private void start(KafkaAccess kafka, StateCounts metadata)
+            throws IOException, InterruptedException {
         if (!IntegrityView.read(kafka).isIntact()) {
             throw new OperatorException("the log has lost records; run 'cyxcloud recover' first");
         }
@@ -84,7 +87,7 @@ final class GrowCommand implements Callable<Integer> {
                     .isPresent()) {
                 confirm("Grow to " + count + " partitions for good");
             } else {
-                check(metadata.layout());
+                check(outage.retry(metadata::layout));
             }
             GrowingTopics.growTo(admin, count);
         }
@@ -117,10 +120,10 @@ final class GrowCommand implements Callable<Integer> {
         }
     }
 
-    private void follow(StateCounts metadata) throws InterruptedException {
+    private void follow(StateCounts metadata) throws IOException, InterruptedException {
         String shown = "";
         long pollCount = 0;
-        LayoutRow layout = metadata.layout();
+        LayoutRow layout = outage.retry(metadata::layout);
         while (layout.phase() != GrowthPhase.STABLE || layout.count() < count) {
             String progress =
                     StatusReport.growth(layout).orElse("waiting for the new partitions to open");
@@ -131,12 +134,13 @@ final class GrowCommand implements Callable<Integer> {
             } else if (++pollCount % POLLS_PER_FIGURE == 0
                     && (layout.phase() == GrowthPhase.COPYING
                             || layout.phase() == GrowthPhase.PRUNING)) {
-                Terminal.print(
-                        spec,
-                        progress + ", " + metadata.grownRows(layout.targetCount()) + " so far");
+                int targetCount = layout.targetCount();
+                outage.attempt(() -> metadata.grownRows(targetCount))
+                        .ifPresent(
+                                rows -> Terminal.print(spec, progress + ", " + rows + " so far"));
             }
             Thread.sleep(POLL_INTERVAL);
-            layout = metadata.layout();
+            layout = outage.retry(metadata::layout);
         }
         Terminal.print(spec, "the partition count is " + layout.count());
     }

@@ -14,6 +14,7 @@ import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,11 @@ import org.apache.kafka.common.TopicPartition;
 /** Reads the checkpoint leader's status and sends it requests. Blocking and not thread-safe. */
 public final class CheckpointClient implements AutoCloseable {
     private static final byte[] KEY = RecordKeys.ofText("checkpoints");
+
+    /** Checks that the brokers respond, because a consumer waits for them silently. */
+    public interface Probe {
+        void run() throws IOException, InterruptedException;
+    }
 
     private final KafkaAccess kafka;
     private final TopicPartition partition = new TopicPartition(Topics.CHECKPOINTS.name(), 0);
@@ -49,11 +55,12 @@ public final class CheckpointClient implements AutoCloseable {
      *
      * @param truncate whether to write two, and remove all records and backup files before them
      * @param progress receives each status until the request is complete
+     * @param probe runs whenever no status has arrived for half a second
      * @throws OperatorException after the timeout
      */
     public CheckpointStatus request(
-            boolean truncate, Duration timeout, Consumer<CheckpointStatus> progress)
-            throws InterruptedException {
+            boolean truncate, Duration timeout, Consumer<CheckpointStatus> progress, Probe probe)
+            throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         long offset = submit(truncate);
         String reason =
@@ -61,7 +68,11 @@ public final class CheckpointClient implements AutoCloseable {
         try (LogReader reader = new LogReader(kafka, Map.of())) {
             reader.seek(Map.of(partition, offset));
             while (System.nanoTime() - deadlineNs < 0) {
-                for (ConsumerRecord<byte[], byte[]> record : reader.nextBatch()) {
+                var batch = reader.nextBatch();
+                if (batch.isEmpty()) {
+                    probe.run();
+                }
+                for (ConsumerRecord<byte[], byte[]> record : batch) {
                     CheckpointStatus status = status(record).orElse(null);
                     if (status != null && status.requestsDoneBefore() > offset) {
                         return status;
