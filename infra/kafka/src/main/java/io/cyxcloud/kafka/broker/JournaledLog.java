@@ -172,13 +172,16 @@ final class JournaledLog extends UnifiedLog {
                 replicated.messageOffset <= durable.end.messageOffset ? replicated : durable.end);
     }
 
-    /** The leader's high watermark is ahead only while this follower is catching up. */
+    /**
+     * The leader's high watermark is ahead only while this follower is catching up. It is behind
+     * after an election or a crash, although the records below this one stay committed.
+     */
     @Override
     public Optional<Long> maybeUpdateHighWatermark(long leaderOffset) throws IOException {
         if (!isUnsynced && leaderOffset > lastDurable().end.messageOffset) {
             sync();
         }
-        return super.maybeUpdateHighWatermark(leaderOffset);
+        return super.maybeUpdateHighWatermark(Math.max(leaderOffset, highWatermark()));
     }
 
     @Override

@@ -80,6 +80,17 @@ class JournaledLogTest {
     }
 
     @Test
+    void onlyTruncationLowersTheHighWatermarkOfAFollower() throws IOException {
+        append(log, 100);
+        var _ = log.maybeUpdateHighWatermark(2);
+        assertThat(log.maybeUpdateHighWatermark(1)).isEmpty();
+        assertThat(log.highWatermark()).isEqualTo(2);
+
+        assertThat(log.truncateTo(1)).isTrue();
+        assertThat(log.highWatermark()).isEqualTo(1);
+    }
+
+    @Test
     void aSegmentThatTheJournalDoesNotKnowNeverHasTwoUnsyncedBatches() throws IOException {
         for (int checkpoints = 0; checkpoints < 2; checkpoints++) {
             append(log, 100);
