@@ -19,12 +19,12 @@ public record CopyLease(long readMs, long endMs) {
     public static final long DURATION_MS_MAX = 15 * 60_000;
 
     /** Returns the lease for a lookup at a log time in Unix ms, given the history window. */
-    public static CopyLease startingAt(long readMs, long horizonMs) {
-        return new CopyLease(readMs, Math.max(1, readMs + durationMs(horizonMs) - 1));
+    public static CopyLease startingAt(long readMs, long historyWindowMs) {
+        return new CopyLease(readMs, Math.max(1, readMs + durationMs(historyWindowMs) - 1));
     }
 
     /** Returns how long a stream outlives a release. It never exceeds the history window. */
-    public static long durationMs(long horizonMs) {
-        return Math.min(horizonMs, DURATION_MS_MAX);
+    public static long durationMs(long historyWindowMs) {
+        return Math.min(historyWindowMs, DURATION_MS_MAX);
     }
 }

@@ -159,7 +159,7 @@ public final class PointInTimeRestore implements Restore {
             throw new OutOfHistoryException(retained.fromMs());
         }
         // A version that was current at timeMs cannot have been released before timeMs.
-        return timeMs + retained.horizonMs();
+        return timeMs + retained.historyWindowMs();
     }
 
     /**

@@ -74,7 +74,7 @@ public final class Undeletion implements Restore {
     private final boolean isBucketDeleted;
     private final Scope scope;
     private final List<Long> startMs;
-    private final long horizonMs;
+    private final long historyWindowMs;
     private final RequestOrigin origin;
     private final Supplier<UUID> ids;
     private final Batches batches;
@@ -96,7 +96,7 @@ public final class Undeletion implements Restore {
                         .isEmpty();
         this.scope = scope;
         this.startMs = List.copyOf(startMs);
-        this.horizonMs = metadata.history().horizonMs();
+        this.historyWindowMs = metadata.history().historyWindowMs();
         this.origin = origin;
         this.ids = ids;
         this.batches = batches;
@@ -147,7 +147,7 @@ public final class Undeletion implements Restore {
                                 metadata,
                                 bucket,
                                 Point.at(timeMs),
-                                timeMs + horizonMs,
+                                timeMs + historyWindowMs,
                                 startMs,
                                 origin,
                                 ids,
@@ -347,7 +347,7 @@ public final class Undeletion implements Restore {
                     origin);
         }
         long timeMs = deleted.deletedMs() - 1;
-        long leaseEndMs = timeMs + horizonMs;
+        long leaseEndMs = timeMs + historyWindowMs;
         return new CommitObject(
                 id,
                 bucket.bucket(),

@@ -120,14 +120,19 @@ public final class ChunkView implements PartitionView {
     public PacksResponse packs(FindPacks find) {
         return open.read(() ->
                 new PackScan(rows)
-                        .packs(find, status.limits().horizonMs(), purgedMs, status.unavailable()));
+                        .packs(
+                                find,
+                                status.limits().historyWindowMs(),
+                                purgedMs,
+                                status.unavailable()));
     }
 
     /** Returns the streams that a purge must wait for. */
     public RemnantsResponse remnants(FindRemnants find) {
         return open.readAtomically(() -> {
             long trimmedMs = Math.min(new PackScan(rows).trimmedMs(), find.purgeMs());
-            long expiredMs = Math.max(find.purgeMs() - status.limits().horizonMs(), trimmedMs);
+            long expiredMs =
+                    Math.max(find.purgeMs() - status.limits().historyWindowMs(), trimmedMs);
             purgedMs = expiredMs;
             return new RemnantScan(
                             rows, new RemnantRules(find.purgeMs(), expiredMs, find.leaseEndMs()))
@@ -138,7 +143,7 @@ public final class ChunkView implements PartitionView {
     /** Returns a page of the purged objects whose bytes a copy keeps. */
     public SharedPurgesResponse sharedPurges(FindSharedPurges find) {
         return open.readAtomically(
-                () -> new SharedPurgeScan(rows, status.limits().horizonMs()).find(find));
+                () -> new SharedPurgeScan(rows, status.limits().historyWindowMs()).find(find));
     }
 
     /** Returns a page of the members of some packs. */

@@ -69,7 +69,7 @@ final class CopyTables {
 
     /** Returns false if {@link #expire} is known to have nothing to do at a log time. */
     boolean mayHaveExpired(long nowMs) {
-        return oldestMs <= nowMs - limits.get().horizonMs();
+        return oldestMs <= nowMs - limits.get().historyWindowMs();
     }
 
     /** Drops some of the copies that have left the history window at a log time in Unix ms. */
@@ -85,7 +85,7 @@ final class CopyTables {
                 StoreKeys.after(StoreKeys.table('G')),
                 (key, _) -> {
                     long removedMs = CopyKeys.expiryRemovedMs(key);
-                    if (removedMs > nowMs - limits.get().horizonMs()
+                    if (removedMs > nowMs - limits.get().historyWindowMs()
                             || expired.size() == EXPIRED_PER_STEP_MAX) {
                         oldestMs = removedMs;
                         return false;

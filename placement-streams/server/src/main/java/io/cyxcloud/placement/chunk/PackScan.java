@@ -41,17 +41,17 @@ final class PackScan {
     /**
      * Returns a page of the compaction index. A pack whose placement is not folded yet is skipped.
      *
-     * @param horizonMs the history window, in which garbage cannot be freed
+     * @param historyWindowMs the history window, in which garbage cannot be freed
      * @param purgedMs a purge waits for the packs with a member that was removed before this time,
      *     Unix ms
      */
     PacksResponse packs(
-            FindPacks find, long horizonMs, long purgedMs, UnavailableDisks unavailable) {
+            FindPacks find, long historyWindowMs, long purgedMs, UnavailableDisks unavailable) {
         long beforeMs = find.beforeMs();
         if (find.reason() == CompactionReason.GARBAGE) {
-            beforeMs = Math.min(beforeMs, Math.max(beforeMs - horizonMs, trimmedMs() + 1));
+            beforeMs = Math.min(beforeMs, Math.max(beforeMs - historyWindowMs, trimmedMs() + 1));
         } else if (find.reason() == CompactionReason.EXPIRED) {
-            beforeMs = Math.max(beforeMs - horizonMs, purgedMs);
+            beforeMs = Math.max(beforeMs - historyWindowMs, purgedMs);
         }
         List<Bytes> keys =
                 rows.list(

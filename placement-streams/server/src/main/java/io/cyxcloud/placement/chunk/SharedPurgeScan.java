@@ -27,12 +27,12 @@ final class SharedPurgeScan {
     private static final int COPIES_MAX = 20;
 
     private final Rows rows;
-    private final long horizonMs;
+    private final long historyWindowMs;
     private final long trimmedMs;
 
-    SharedPurgeScan(Rows rows, long horizonMs) {
+    SharedPurgeScan(Rows rows, long historyWindowMs) {
         this.rows = rows;
-        this.horizonMs = horizonMs;
+        this.historyWindowMs = historyWindowMs;
         this.trimmedMs = Math.max(0, new PackScan(rows).trimmedMs());
     }
 
@@ -76,7 +76,7 @@ final class SharedPurgeScan {
             if (!row.owners().isEmpty()) {
                 holders.put(origin, 0L);
             } else if (row.releasedMs() > trimmedMs) {
-                holders.putIfAbsent(origin, row.releasedMs() + horizonMs);
+                holders.putIfAbsent(origin, row.releasedMs() + historyWindowMs);
             }
         }
         rows.scanBackward(
@@ -84,7 +84,8 @@ final class SharedPurgeScan {
                 CopyKeys.holdersFrom(stream, Long.MAX_VALUE),
                 (key, name) -> {
                     holders.putIfAbsent(
-                            CopyTables.NAME.decode(name), CopyKeys.removedMs(key) + horizonMs);
+                            CopyTables.NAME.decode(name),
+                            CopyKeys.removedMs(key) + historyWindowMs);
                     return ++count[1] < COPIES_MAX;
                 });
         return holders;

@@ -90,7 +90,7 @@ public final class ClockMonitor {
             long servedNs = nowNs - firstServedNs.computeIfAbsent(partition, _ -> nowNs);
             var view = served.object(partition);
             if (view.layout().phase().isWritable()) {
-                decide(view.clock(), view.horizonMs(), nowMs, Duration.ofNanos(servedNs))
+                decide(view.clock(), view.historyWindowMs(), nowMs, Duration.ofNanos(servedNs))
                         .ifPresent(command -> send(partition, command, nowMs));
             }
         }
@@ -99,11 +99,11 @@ public final class ClockMonitor {
     /**
      * Returns the command that a partition needs.
      *
-     * @param horizonMs the history window; a short jump expires at most half of it
+     * @param historyWindowMs the history window; a short jump expires at most half of it
      * @param servedFor the time since this process first served it, on the monotonic clock
      */
     Optional<ObjectCommand> decide(
-            PartitionClock clock, long horizonMs, long nowMs, Duration servedFor) {
+            PartitionClock clock, long historyWindowMs, long nowMs, Duration servedFor) {
         long skewMs = Math.abs(clock.brokerMs() - nowMs);
         long jumpMs = clock.row().offsetMs();
         if (skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
@@ -113,7 +113,9 @@ public final class ClockMonitor {
                 jumpMs <= downtimeMsMax
                         && servedFor.compareTo(STARTUP) <= 0
                         && clock.timeMs() - clock.row().sinceMs() <= DOWNTIME_AGE_MS_MAX;
-        return jumpMs > 0 && (jumpMs <= Math.min(SHORT_JUMP_MS_MAX, horizonMs / 2) || isDowntime)
+        return jumpMs > 0
+                        && (jumpMs <= Math.min(SHORT_JUMP_MS_MAX, historyWindowMs / 2)
+                                || isDowntime)
                 ? Optional.of(new ConfirmTime(new CommandId(UUID.randomUUID()), nowMs))
                 : Optional.empty();
     }

@@ -136,7 +136,7 @@ final class DeletionScan {
     }
 
     /** Call it within an atomic read. */
-    @Nullable DeletedVersion version(FindDeletedVersion find, long horizonMs) {
+    @Nullable DeletedVersion version(FindDeletedVersion find, long historyWindowMs) {
         DeletionTables.Entry entry =
                 versions.deletions()
                         .find(
@@ -152,7 +152,7 @@ final class DeletionScan {
                                 : null,
                         entry.version() instanceof MarkerRow marker ? marker : null,
                         logMs(entry.untilMs()),
-                        CopyLease.startingAt(clock.timeMs(), horizonMs));
+                        CopyLease.startingAt(clock.timeMs(), historyWindowMs));
     }
 
     List<Long> timesMs(BucketId bucket) {

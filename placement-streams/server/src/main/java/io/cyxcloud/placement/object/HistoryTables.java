@@ -191,8 +191,8 @@ public final class HistoryTables {
      * written before rows are deleted, so a reader that checks it after a read can detect a missed
      * row.
      */
-    public void expire(long horizonStartMs, int rowsMax) {
-        long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
+    public void expire(long windowStartMs, int rowsMax) {
+        long beforeMs = Math.max(windowStartMs, trimmedBeforeMs());
         expiredMs = beforeMs;
         if (oldestMs >= beforeMs) {
             return;
@@ -230,8 +230,8 @@ public final class HistoryTables {
     }
 
     /** Returns whether {@link #expire} has rows left to drop. Scans over earlier tombstones. */
-    boolean hasExpired(long horizonStartMs) {
-        long beforeMs = Math.max(horizonStartMs, time(ObjectKeys.trimmedBefore()));
+    boolean hasExpired(long windowStartMs) {
+        long beforeMs = Math.max(windowStartMs, time(ObjectKeys.trimmedBefore()));
         boolean[] found = {false};
         if (beforeMs > 0) {
             rows.scan(

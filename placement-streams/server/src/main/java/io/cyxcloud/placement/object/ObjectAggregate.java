@@ -281,8 +281,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         long fenceMs =
                 Math.max(
                         history.copyFenceMs() - clock.row().shiftMs(),
-                        clock.timeMs() - CopyLease.durationMs(garbage.horizonMs()));
-        long keptMs = Math.min(garbage.horizonMs(), clock.historyMs() - history.trimmedBeforeMs());
+                        clock.timeMs() - CopyLease.durationMs(garbage.historyWindowMs()));
+        long keptMs =
+                Math.min(garbage.historyWindowMs(), clock.historyMs() - history.trimmedBeforeMs());
         Decision<ObjectEvent, ObjectReply> guarded =
                 StreamLease.guardRestore(
                         StreamLease.guard(decision, command, leaseMs, revoked::contains),
@@ -317,7 +318,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             history.fenceCopies(historyMs);
         }
         history.expire(
-                historyMs - garbage.horizonMs(),
+                historyMs - garbage.historyWindowMs(),
                 command instanceof IdleTick || decided.isFence()
                         ? HistoryTables.EXPIRED_PER_TICK_MAX
                         : HistoryTables.EXPIRED_PER_COMMAND_MAX);
@@ -343,9 +344,9 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private void storeSettings(ProposalsRow proposals, long historyMs) {
         GarbageLimits before = garbage;
         garbage = garbageOf(proposals);
-        if (garbage.horizonMs() > before.horizonMs()) {
+        if (garbage.historyWindowMs() > before.historyWindowMs()) {
             // The chunk partitions may have deleted everything that has left the shorter window.
-            history.trim(historyMs - before.horizonMs());
+            history.trim(historyMs - before.historyWindowMs());
         }
         history.store(proposals);
         if (garbage.watermarkIntervalMs() != before.watermarkIntervalMs()) {

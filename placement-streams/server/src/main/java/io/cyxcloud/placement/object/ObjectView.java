@@ -72,7 +72,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectView implements PartitionView {
     private final OpenPartition<ObjectReply> open;
     private final Rows rows;
-    private final long initialHorizonMs;
+    private final long initialWindowMs;
     private final ObjectTables tables;
     private final GrowthTables growth;
     private final ObjectScan scan;
@@ -85,11 +85,11 @@ public final class ObjectView implements PartitionView {
             OpenPartition<ObjectReply> open,
             Rows rows,
             int initialCount,
-            long initialHorizonMs,
+            long initialWindowMs,
             int rowsAsOfMax) {
         this.open = open;
         this.rows = rows;
-        this.initialHorizonMs = initialHorizonMs;
+        this.initialWindowMs = initialWindowMs;
         this.tables = new ObjectTables(rows);
         this.growth = new GrowthTables(rows, open.partition(), initialCount);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
@@ -174,7 +174,7 @@ public final class ObjectView implements PartitionView {
             return new Lookup(
                     found,
                     found instanceof ObjectRow row && row.version().body() instanceof Streamed
-                            ? CopyLease.startingAt(ClockTable.read(rows).timeMs(), readHorizonMs())
+                            ? CopyLease.startingAt(ClockTable.read(rows).timeMs(), readWindowMs())
                             : null);
         });
     }
@@ -237,17 +237,17 @@ public final class ObjectView implements PartitionView {
     }
 
     /** Returns the history window in effect, in ms. */
-    public long horizonMs() {
-        return open.read(this::readHorizonMs);
+    public long historyWindowMs() {
+        return open.read(this::readWindowMs);
     }
 
-    private long readHorizonMs() {
+    private long readWindowMs() {
         return tables.versions()
                 .history()
                 .proposals()
                 .settings()
                 .map(FoldSettings::historyWindowMs)
-                .orElse(initialHorizonMs);
+                .orElse(initialWindowMs);
     }
 
     public ProposalsRow proposals() {
@@ -259,9 +259,10 @@ public final class ObjectView implements PartitionView {
         return open.read(() -> {
             long shiftMs = ClockTable.read(rows).row().shiftMs();
             long logMs = rows.timeMs();
-            long horizonMs = readHorizonMs(); // A longer window is written after its cutoff.
+            long historyWindowMs = readWindowMs(); // A longer window is written after its cutoff.
             long completeFromMs = tables.versions().history().completeFromMs();
-            long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
+            long fromMs =
+                    logMs - historyWindowMs; // Negative if the partition was never written to.
             return new PartitionHistory(
                     logMs - shiftMs,
                     (completeFromMs == 0 ? fromMs : Math.max(fromMs, completeFromMs)) - shiftMs);
@@ -308,7 +309,7 @@ public final class ObjectView implements PartitionView {
                         && open.read(() ->
                                 tables.versions()
                                         .history()
-                                        .hasExpired(rows.timeMs() - readHorizonMs()));
+                                        .hasExpired(rows.timeMs() - readWindowMs()));
         return open.readAtomically(
                 () -> new PurgeTables(rows).pending(find.countMax(), logMs, hasExpired));
     }
@@ -338,7 +339,7 @@ public final class ObjectView implements PartitionView {
 
     public @Nullable DeletedVersion deletedVersion(FindDeletedVersion find) {
         DeletionScan deletions = deletionsFrom(find.fromMs());
-        return open.readAtomically(() -> deletions.version(find, readHorizonMs()));
+        return open.readAtomically(() -> deletions.version(find, readWindowMs()));
     }
 
     public List<Long> deletionTimesMs(BucketId bucket) {

@@ -86,7 +86,7 @@ final class ObjectResponses {
         DeletionId fence = view.fencedBy(find.bucket());
         boolean versioned = view.rules(find.bucket()).isVersioned();
         // The lease must start before the read.
-        CopyLease lease = CopyLease.startingAt(view.clock().timeMs(), view.horizonMs());
+        CopyLease lease = CopyLease.startingAt(view.clock().timeMs(), view.historyWindowMs());
         ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
         long purgedMs = row == null ? view.purgedMs(find.bucket(), find.key()) : 0;
         return checkHistoryWindow(
@@ -135,7 +135,7 @@ final class ObjectResponses {
 
     static MetadataResponse history(ObjectView view) {
         return new HistoryResponse(
-                view.clock().historyMs(), view.horizonMs(), view.history().fromMs());
+                view.clock().historyMs(), view.historyWindowMs(), view.history().fromMs());
     }
 
     static MetadataResponse parts(ObjectView view, FindParts find) {

@@ -116,7 +116,7 @@ public final class PlacementTopology {
                                     partition,
                                     rows,
                                     limits.initialPartitionCount(),
-                                    limits.garbage().horizonMs(),
+                                    limits.garbage().historyWindowMs(),
                                     ObjectScan.ROWS_AS_OF_MAX));
             case CHUNKS ->
                     new ChunkAggregate(

@@ -150,13 +150,13 @@ public final class ServedPartitions {
      *     partial page
      */
     public ObjectView openObjects(
-            int partition, Rows rows, int initialCount, long initialHorizonMs, int rowsAsOfMax) {
+            int partition, Rows rows, int initialCount, long initialWindowMs, int rowsAsOfMax) {
         ObjectView view =
                 new ObjectView(
                         new OpenPartition<>(partition, rows.position(0), OBJECT_REPLY),
                         rows,
                         initialCount,
-                        initialHorizonMs,
+                        initialWindowMs,
                         rowsAsOfMax);
         return register(objects, view);
     }

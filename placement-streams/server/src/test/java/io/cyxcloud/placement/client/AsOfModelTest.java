@@ -71,7 +71,7 @@ class AsOfModelTest {
         for (int rowsMax = 1; rowsMax <= 4; rowsMax++) {
             history.clear();
             SimulatedPlacement placement =
-                    new SimulatedPlacement(3, GarbageLimits.DEFAULT.horizonMs(), rowsMax);
+                    new SimulatedPlacement(3, GarbageLimits.DEFAULT.historyWindowMs(), rowsMax);
             try (Metadata metadata = metadata(placement)) {
                 run(placement, metadata, COMMANDS / 3);
                 long firstMs = history.firstKey();
@@ -103,15 +103,16 @@ class AsOfModelTest {
 
     @Test
     void rejectsTimeBeforeHistoryWindow() {
-        int horizonMs = 60;
-        SimulatedPlacement placement = new SimulatedPlacement(1, horizonMs);
+        int historyWindowMs = 60;
+        SimulatedPlacement placement = new SimulatedPlacement(1, historyWindowMs);
         try (Metadata metadata = metadata(placement)) {
             run(placement, metadata, COMMANDS / 3);
             long nowMs = placement.nowMs();
-            for (int back = 0; back < horizonMs; back++) {
+            for (int back = 0; back < historyWindowMs; back++) {
                 check(metadata, nowMs - back);
             }
-            assertThatThrownBy(() -> metadata.findAsOf(Given.BUCKET, "a", nowMs - horizonMs - 1))
+            assertThatThrownBy(
+                            () -> metadata.findAsOf(Given.BUCKET, "a", nowMs - historyWindowMs - 1))
                     .isInstanceOf(OutOfHistoryException.class)
                     .hasMessageContaining("history is only retained from");
             assertThatThrownBy(() -> metadata.listAsOf(query("", "", ""), 0))

@@ -46,9 +46,9 @@ class ClockMonitorTest {
 
     @Test
     void logTimeCatchesUpAfterANightOrAHolidayWithAnyHistoryWindow() {
-        for (long horizonMs : new long[] {0, 7 * DAY}) {
+        for (long historyWindowMs : new long[] {0, 7 * DAY}) {
             for (long stopMs : new long[] {HOUR + 1, 9 * HOUR, 21 * DAY, 60 * DAY}) {
-                PartitionClock clock = settle(horizonMs, STEADY, T0 + stopMs, STARTING);
+                PartitionClock clock = settle(historyWindowMs, STEADY, T0 + stopMs, STARTING);
                 assertThat(clock.alert()).isEmpty();
                 assertThat(clock.expiryMs()).isEqualTo(T0 + stopMs);
             }
@@ -79,11 +79,12 @@ class ClockMonitorTest {
 
     /** Folds the monitor's commands until it has no more, on a machine with one clock. */
     private static PartitionClock settle(
-            long horizonMs, PartitionClock before, long nowMs, Duration servedFor) {
+            long historyWindowMs, PartitionClock before, long nowMs, Duration servedFor) {
         ClockMonitor monitor = monitor();
         PartitionClock clock = before;
         for (int step = 0; step < 3; step++) {
-            Optional<ObjectCommand> command = monitor.decide(clock, horizonMs, nowMs, servedFor);
+            Optional<ObjectCommand> command =
+                    monitor.decide(clock, historyWindowMs, nowMs, servedFor);
             if (command.isEmpty()) {
                 return clock;
             }

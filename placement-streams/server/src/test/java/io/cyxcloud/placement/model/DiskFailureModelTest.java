@@ -558,7 +558,7 @@ class DiskFailureModelTest {
         if (!model.containsKey(id) || random.nextInt(3) > 0) {
             return;
         }
-        long longAgo = Math.max(1, nowMs - LIMITS.horizonMs());
+        long longAgo = Math.max(1, nowMs - LIMITS.historyWindowMs());
         streams.append(
                 new StreamReleased(
                         id.stream(), new OwnerId(Given.id(1)), 0, step, longAgo, false, 0, null),

@@ -156,7 +156,8 @@ final class GrowthModelTest {
         growth.clear();
         growth.whilePaused = () -> at.apply(0, at.proposal(windowMs));
         growth.switchOver();
-        assertThat(List.of(0, 1)).allMatch(one -> at.served.object(one).horizonMs() == windowMs);
+        assertThat(List.of(0, 1))
+                .allMatch(one -> at.served.object(one).historyWindowMs() == windowMs);
     }
 
     @Test
@@ -165,7 +166,7 @@ final class GrowthModelTest {
         growth.begin(2);
         growth.whilePaused = () -> at.apply(0, at.proposal(windowMs));
         growth.abandon();
-        assertThat(at.served.object(0).horizonMs()).isEqualTo(windowMs);
+        assertThat(at.served.object(0).historyWindowMs()).isEqualTo(windowMs);
     }
 
     @Test

@@ -127,7 +127,7 @@ class LostTailModelTest {
     }
 
     private void advancePastHistoryWindow(FoldTask objects) {
-        for (long endMs = nowMs + 2 * GARBAGE.horizonMs(); nowMs < endMs; nowMs += 10_000) {
+        for (long endMs = nowMs + 2 * GARBAGE.historyWindowMs(); nowMs < endMs; nowMs += 10_000) {
             commands.append(new IdleTick(Given.command(nextId++)), nowMs);
         }
         publish(derive(objects));

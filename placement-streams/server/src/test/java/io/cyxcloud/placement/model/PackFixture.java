@@ -319,7 +319,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
     /**
      * Folds the object commands again with another initial window, and returns the rows of tables.
      */
-    List<Map<String, String>> replay(Path directory, long horizonMs, String tables) {
+    List<Map<String, String>> replay(Path directory, long historyWindowMs, String tables) {
         List<Map<String, String>> rows = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             FoldTask task =
@@ -327,7 +327,7 @@ final class PackFixture implements CommandLog, EndOffsetSource {
                             directory,
                             AggregateKind.OBJECTS,
                             new ServedPartitions(),
-                            limits(horizonMs, limits.initialPartitionCount(), _ -> {}),
+                            limits(historyWindowMs, limits.initialPartitionCount(), _ -> {}),
                             i,
                             List.of(commands.get(i)));
             task.drain();
@@ -336,14 +336,15 @@ final class PackFixture implements CommandLog, EndOffsetSource {
         return rows;
     }
 
-    static FoldLimits limits(long horizonMs) {
-        return limits(horizonMs, OBJECT_PARTITIONS, _ -> {});
+    static FoldLimits limits(long historyWindowMs) {
+        return limits(historyWindowMs, OBJECT_PARTITIONS, _ -> {});
     }
 
-    private static FoldLimits limits(long horizonMs, int partitionCount, IntConsumer sendIdleTick) {
+    private static FoldLimits limits(
+            long historyWindowMs, int partitionCount, IntConsumer sendIdleTick) {
         return new FoldLimits(
                 MembershipLimits.DEFAULT,
-                GarbageLimits.of(horizonMs, 3 * LEASE_MS),
+                GarbageLimits.of(historyWindowMs, 3 * LEASE_MS),
                 partitionCount,
                 1,
                 sendIdleTick);

@@ -41,7 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
     private final int partitions;
-    private final long horizonMs;
+    private final long historyWindowMs;
     private final AtomicLong clockMs = new AtomicLong(1_000_000);
     private volatile boolean isStopped;
     private final ServedPartitions served = new ServedPartitions();
@@ -53,22 +53,23 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
     private final List<List<ObjectEvent>> events = new ArrayList<>();
 
     public SimulatedPlacement(int partitions) {
-        this(partitions, GarbageLimits.DEFAULT.horizonMs());
+        this(partitions, GarbageLimits.DEFAULT.historyWindowMs());
     }
 
     /** Uses a custom history window. */
-    public SimulatedPlacement(int partitions, long horizonMs) {
-        this(partitions, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
+    public SimulatedPlacement(int partitions, long historyWindowMs) {
+        this(partitions, historyWindowMs, ObjectScan.ROWS_AS_OF_MAX);
     }
 
     /** Also limits the rows that one point-in-time listing scans. */
-    public SimulatedPlacement(int partitions, long horizonMs, int rowsAsOfMax) {
+    public SimulatedPlacement(int partitions, long historyWindowMs, int rowsAsOfMax) {
         this.partitions = partitions;
-        this.horizonMs = horizonMs;
+        this.historyWindowMs = historyWindowMs;
         for (int i = 0; i < partitions; i++) {
             objectRows.add(new Rows(new MapStore()));
             objects.add(
-                    served.openObjects(i, objectRows.get(i), partitions, horizonMs, rowsAsOfMax));
+                    served.openObjects(
+                            i, objectRows.get(i), partitions, historyWindowMs, rowsAsOfMax));
             locks.add(new Object());
             events.add(new ArrayList<>());
         }
@@ -172,7 +173,9 @@ public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
                 rows.putPosition(0, at.offset(), 0);
                 tables.versions()
                         .history()
-                        .expire(at.timeMs() - horizonMs, HistoryTables.EXPIRED_PER_COMMAND_MAX);
+                        .expire(
+                                at.timeMs() - historyWindowMs,
+                                HistoryTables.EXPIRED_PER_COMMAND_MAX);
             });
             open.publish(at.offset(), decision.reply());
             return at.offset();

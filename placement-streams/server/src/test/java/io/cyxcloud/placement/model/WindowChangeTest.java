@@ -90,10 +90,10 @@ final class WindowChangeTest {
             proposer.step(false, group, Duration.ofHours(hour).toNanos());
         }
         assertThat(at.objects.getFirst().read[0]).isEqualTo(recordCount);
-        assertThat(at.metadata.history().horizonMs()).isEqualTo(HORIZON_MS);
+        assertThat(at.metadata.history().historyWindowMs()).isEqualTo(HORIZON_MS);
 
         proposer.step(false, List.of("b"), Duration.ofHours(124).toNanos());
 
-        assertThat(at.metadata.history().horizonMs()).isEqualTo(MINUTE_MS);
+        assertThat(at.metadata.history().historyWindowMs()).isEqualTo(MINUTE_MS);
     }
 }

@@ -190,9 +190,9 @@ class HistoryTablesTest {
         return new Rows(store);
     }
 
-    private ObjectView view(long horizonMs) {
+    private ObjectView view(long historyWindowMs) {
         return new ServedPartitions()
-                .openObjects(0, rows(), 1, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
+                .openObjects(0, rows(), 1, historyWindowMs, ObjectScan.ROWS_AS_OF_MAX);
     }
 
     /**

@@ -265,8 +265,8 @@ class PointInTimeRestoreTest {
     /** The deleted version leaves the history window between the lookup and the commit. */
     @Test
     void rejectsCommitAfterDataLeftHistory() {
-        int horizonMs = 60;
-        SimulatedPlacement limited = new SimulatedPlacement(1, horizonMs);
+        int historyWindowMs = 60;
+        SimulatedPlacement limited = new SimulatedPlacement(1, historyWindowMs);
         try (Metadata client =
                 new RoutedMetadata(limited.queries(), limited, Duration.ofSeconds(10))) {
             var _ =
@@ -291,7 +291,7 @@ class PointInTimeRestoreTest {
                             bucket,
                             restoreMs,
                             () -> {
-                                while (limited.nowMs() <= restoreMs + horizonMs) {
+                                while (limited.nowMs() <= restoreMs + historyWindowMs) {
                                     var _ = client.execute(commitCommand("other", 4));
                                 }
                                 return UUID.randomUUID();
@@ -305,8 +305,8 @@ class PointInTimeRestoreTest {
 
     @Test
     void rejectsTimeOutsideHistory() {
-        int horizonMs = 60;
-        SimulatedPlacement limited = new SimulatedPlacement(1, horizonMs);
+        int historyWindowMs = 60;
+        SimulatedPlacement limited = new SimulatedPlacement(1, historyWindowMs);
         try (Metadata client =
                 new RoutedMetadata(limited.queries(), limited, Duration.ofSeconds(10))) {
             var _ =
@@ -316,9 +316,10 @@ class PointInTimeRestoreTest {
             for (int i = 2; i < 10; i++) {
                 var _ = client.execute(commitCommand("a", i));
             }
-            long fromMs = limited.nowMs() - horizonMs;
+            long fromMs = limited.nowMs() - historyWindowMs;
             assertThat(client.history())
-                    .isEqualTo(new RetainedHistory(fromMs, horizonMs, List.of(limited.nowMs())));
+                    .isEqualTo(
+                            new RetainedHistory(fromMs, historyWindowMs, List.of(limited.nowMs())));
             assertThatThrownBy(() -> run(client, bucket, fromMs - 1, UUID::randomUUID))
                     .isInstanceOf(OutOfHistoryException.class);
         }
@@ -355,7 +356,7 @@ class PointInTimeRestoreTest {
         var restoredStream = ((ObjectBody.Streamed) restored.body()).streams().getFirst();
         assertThat(restoredStream.stream()).isEqualTo(originalStream.stream());
         assertThat(restoredStream.leaseEndMs())
-                .isEqualTo(restoreMs + metadata.history().horizonMs());
+                .isEqualTo(restoreMs + metadata.history().historyWindowMs());
     }
 
     /** Returns a proxy that passes each result through the interceptor. */

@@ -65,7 +65,7 @@ public final class BucketAccessCache {
     }
 
     /** Reads the rules that would remain without the bucket's policy and ACLs. */
-    BucketAccess withoutPolicy(BucketRow bucket) {
+    BucketAccess readWithoutPolicy(BucketRow bucket) {
         return new BucketAccess(
                 null, false, BucketAcls.none(bucket.owner()), forkSources(metadata, bucket.name()));
     }

@@ -54,7 +54,7 @@ public record RequestAuthorizer(
         // skip the bucket policy, so that its owner can replace one that no longer parses
         BucketAccess access =
                 controlsPolicy && required.stream().allMatch(one -> one.action().isOwnerOnly())
-                        ? policies.withoutPolicy(bucket)
+                        ? policies.readWithoutPolicy(bucket)
                         : access(bucket, requester);
         return isUnrestricted(requester, access)
                 || access.allows(

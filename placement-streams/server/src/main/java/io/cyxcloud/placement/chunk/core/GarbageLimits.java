@@ -6,8 +6,8 @@ import io.cyxcloud.events.value.StreamManifest;
 /**
  * The timing of garbage collection. All values are in ms of the object partitions' log time.
  *
- * @param horizonMs the history window: the time from a stream's release to the deletion of its
- *     shards
+ * @param historyWindowMs the history window: the time from a stream's release to the deletion of
+ *     its shards
  * @param unplacedMs the time from a shard's acknowledgement to its deletion if its stream is never
  *     placed; must exceed the longest lease of a writer
  * @param checkAfterMs the time from a placement to the check that the stream is committed and
@@ -19,7 +19,7 @@ import io.cyxcloud.events.value.StreamManifest;
  *     shards are deleted too
  */
 public record GarbageLimits(
-        long horizonMs,
+        long historyWindowMs,
         long unplacedMs,
         long checkAfterMs,
         long watermarkIntervalMs,
@@ -39,7 +39,7 @@ public record GarbageLimits(
             of(7 * 24 * HOUR, StreamManifest.LEASE_MS_MAX + 24 * HOUR);
 
     public GarbageLimits {
-        if (horizonMs < 0
+        if (historyWindowMs < 0
                 || unplacedMs < 1
                 || checkAfterMs < 1
                 || watermarkIntervalMs < 1
@@ -53,14 +53,14 @@ public record GarbageLimits(
      * Derives the other limits from the history window, so that tests with a short window do not
      * wait for hours.
      */
-    public static GarbageLimits of(long horizonMs, long unplacedMs) {
+    public static GarbageLimits of(long historyWindowMs, long unplacedMs) {
         return new GarbageLimits(
-                horizonMs,
+                historyWindowMs,
                 unplacedMs,
-                Math.clamp(horizonMs, SECOND, 10 * MINUTE),
-                Math.clamp(horizonMs / 100, SECOND / 2, 5 * MINUTE),
-                Math.clamp(horizonMs / 10, 5 * SECOND, HOUR),
-                Math.clamp(horizonMs, MINUTE, 24 * HOUR));
+                Math.clamp(historyWindowMs, SECOND, 10 * MINUTE),
+                Math.clamp(historyWindowMs / 100, SECOND / 2, 5 * MINUTE),
+                Math.clamp(historyWindowMs / 10, 5 * SECOND, HOUR),
+                Math.clamp(historyWindowMs, MINUTE, 24 * HOUR));
     }
 
     public static GarbageLimits of(FoldSettings settings) {
@@ -68,7 +68,7 @@ public record GarbageLimits(
     }
 
     public FoldSettings settings() {
-        return new FoldSettings(horizonMs, unplacedMs);
+        return new FoldSettings(historyWindowMs, unplacedMs);
     }
 
     /**
@@ -76,7 +76,7 @@ public record GarbageLimits(
      * finish, watermarks verify the release, and continuous log exports include the command.
      */
     long relocationGraceMs() {
-        return Math.min(horizonMs, RELOCATION_GRACE_MS_MAX);
+        return Math.min(historyWindowMs, RELOCATION_GRACE_MS_MAX);
     }
 
     /**

@@ -174,7 +174,7 @@ public final class PackFold {
         boolean isKeptForExports = pack.purgedMs() == 0 && pack.relocatedLateMs() > 0;
         long historyFromMs = Math.max(row.releasedMs(), isKeptForExports ? pack.staleMs() : 0);
         if (historyFromMs > 0) {
-            untilMs = Math.max(untilMs, historyFromMs + limits.horizonMs());
+            untilMs = Math.max(untilMs, historyFromMs + limits.historyWindowMs());
         }
         return pack.relocatedMs() > 0
                 ? Math.max(untilMs, pack.relocatedMs() + limits.relocationGraceMs())

@@ -242,7 +242,7 @@ public final class StreamFold {
                         .allMatch(trim -> trim != null && historyMs <= trim.beforeMs())) {
             return purged(row);
         }
-        return retainedUntilMs(row, limits) > historyMs + limits.horizonMs()
+        return retainedUntilMs(row, limits) > historyMs + limits.historyWindowMs()
                 ? withNextDueTime(row.withSharing(row.sharing().fenced()), limits)
                 : row;
     }
@@ -473,8 +473,8 @@ public final class StreamFold {
         }
         if (!row.sources().isEmpty()) {
             return Math.max(
-                    row.historyMs() == 0 ? 1 : row.historyMs() + limits.horizonMs(),
-                    row.sharing().usedMs() + CopyLease.durationMs(limits.horizonMs()));
+                    row.historyMs() == 0 ? 1 : row.historyMs() + limits.historyWindowMs(),
+                    row.sharing().usedMs() + CopyLease.durationMs(limits.historyWindowMs()));
         }
         return row.leaseEndMs() == 0 ? 0 : row.leaseEndMs() + 1;
     }

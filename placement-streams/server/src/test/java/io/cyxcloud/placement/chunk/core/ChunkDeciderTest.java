@@ -110,7 +110,7 @@ class ChunkDeciderTest {
         if (isSystemFile) {
             assertThat(dueMs).isBetween(1L, NOW_MS);
         } else {
-            assertThat(dueMs).isGreaterThanOrEqualTo(NOW_MS + LIMITS.horizonMs());
+            assertThat(dueMs).isGreaterThanOrEqualTo(NOW_MS + LIMITS.historyWindowMs());
         }
         assertThat(sweep(stream, dueMs, true)).isEqualTo(StreamWrites.DISKS);
     }
