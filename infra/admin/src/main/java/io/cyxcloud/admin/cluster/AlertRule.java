@@ -25,7 +25,7 @@ enum AlertRule {
     REDUNDANCY_REDUCED(
             "CyxCloudRedundancyReduced",
             "ticket",
-            "If a failed disk does not return within repair.grace, its shards are rebuilt on other disks. After an hour, either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare disk. A cluster needs one more disk than its widest storage class has shards."),
+            "If a failed disk does not return within repair.grace, its shards are rebuilt on other disks. After an hour, either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare disk. A cluster needs one more disk than its widest storage class has shards. The class BACKUP counts unreadable files of the log's backup or archive, which `./cyxcloud verify` lists."),
     UNAVAILABLE(
             "CyxCloudUnavailable",
             "page",
