@@ -21,6 +21,7 @@ import io.cyxcloud.events.purge.PurgeState;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
@@ -37,6 +38,7 @@ import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.Commands;
@@ -44,6 +46,7 @@ import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,6 +63,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -178,6 +182,7 @@ class PurgedDataIT {
                 .isNotNull();
         assertNoToolRecoversThem(neighbours);
         assertAnExportCopiesOnlyNewFiles();
+        storeAShardWithoutPlacement();
         assertAPurgeWaitsForAReplacedDisk();
     }
 
@@ -255,6 +260,16 @@ class PurgedDataIT {
         var newest =
                 Objects.requireNonNull(RestorePlanner.choose(files, null, _ -> {}).checkpoint());
         assertThat(LogBackup.addedBy(newest)).hasSizeLessThan(newest.files().size());
+    }
+
+    /** A gateway that is killed leaves such a shard. The next pass must erase it unasked. */
+    private void storeAShardWithoutPlacement() {
+        byte[] bytes = body("killed", PACKED_BYTES);
+        var chunk = new ChunkId(StreamId.pinned(UUID.randomUUID(), 1), 0);
+        var disk = new DiskId(cluster.diskNames().getFirst());
+        DiskEndpoint endpoint = context.cluster().map().disk(disk).orElseThrow().endpoint();
+        ByteBuf payload = Unpooled.wrappedBuffer(bytes);
+        shards.put(disk, endpoint, new ShardId(chunk, 0), payload, Blake3.hash(bytes)).join();
     }
 
     /** The server formats a missing directory without asking, so nobody has given the disk up. */
