@@ -4,6 +4,7 @@ import io.cyxcloud.events.topic.TopicPrefix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -40,9 +41,9 @@ public final class RecordMarker {
 
     private RecordMarker() {}
 
-    /** Returns new headers that contain only the marker of this value. */
-    public static Headers of(String topic, byte[] value) {
-        return new RecordHeaders().add(HEADER, checksum(topic, value));
+    /** Returns new headers that contain the marker of this value, and any others. */
+    public static Headers of(String topic, byte[] value, Header... others) {
+        return new RecordHeaders(List.of(others)).add(HEADER, checksum(topic, value));
     }
 
     /** Adds the marker of this value to the headers, replacing any previous marker. */
@@ -57,7 +58,7 @@ public final class RecordMarker {
     }
 
     /** Returns whether the last {@value #HEADER} header is the marker of this value. */
-    static boolean isPresent(Headers headers, String topic, byte[] value) {
+    public static boolean isPresent(Headers headers, String topic, byte[] value) {
         Header marker = headers.lastHeader(HEADER);
         return marker != null && Arrays.equals(marker.value(), checksum(topic, value));
     }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Events of {@code cyx.log-integrity}. A <em>generation</em> is one derivation of all metadata from
  * the source topics: a new cluster has generation 0, and each reconciliation starts a higher one.
- * Times are Unix ms and only informative.
+ * Times are Unix ms.
  */
 public sealed interface IntegrityEvent {
     long generation();
@@ -23,6 +23,7 @@ public sealed interface IntegrityEvent {
     /**
      * Derived topics are empty: metadata instances discard their stores and fold the log again.
      *
+     * @param atMs names this recovery in its fences; see {@code RecoveryHeader}
      * @param commandEnds the end offsets of the object commands; empty if the cluster never grew
      */
     record ReconcileFinished(long generation, long atMs, List<Long> commandEnds)

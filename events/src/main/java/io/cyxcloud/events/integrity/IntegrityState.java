@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param reconciling whether its reconciliation is in progress or was interrupted
  * @param finding the first evidence that this generation diverged from the log; null if none
  * @param commandEnds those of its {@link ReconcileFinished}
+ * @param recoveredMs the time of the latest {@link ReconcileFinished}; 0 if there is none
  */
 public record IntegrityState(
-        long generation, boolean reconciling, @Nullable String finding, List<Long> commandEnds) {
+        long generation,
+        boolean reconciling,
+        @Nullable String finding,
+        List<Long> commandEnds,
+        long recoveredMs) {
     public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
 
     /**
@@ -26,7 +31,7 @@ public record IntegrityState(
     public static final int RECORDS_KEPT = 1_000;
 
     public IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
-        this(generation, reconciling, finding, List.of());
+        this(generation, reconciling, finding, List.of(), 0);
     }
 
     /** Returns the state after an event. Events of a superseded generation have no effect. */
@@ -35,15 +40,22 @@ public record IntegrityState(
         return switch (event) {
             case LogDiverged diverged ->
                     current && isIntact()
-                            ? new IntegrityState(generation, false, diverged.finding(), commandEnds)
+                            ? new IntegrityState(
+                                    generation, false, diverged.finding(), commandEnds, recoveredMs)
                             : this;
             case ReconcileStarted started ->
                     started.generation() > generation
-                            ? new IntegrityState(started.generation(), true, null)
+                            ? new IntegrityState(
+                                    started.generation(), true, null, List.of(), recoveredMs)
                             : this;
             case ReconcileFinished finished ->
                     current && reconciling
-                            ? new IntegrityState(generation, false, null, finished.commandEnds())
+                            ? new IntegrityState(
+                                    generation,
+                                    false,
+                                    null,
+                                    finished.commandEnds(),
+                                    finished.atMs())
                             : this;
         };
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -145,8 +146,8 @@ public final class EventLog implements AutoCloseable {
 
     /** Appends a record to the given partition. */
     public <T> CompletableFuture<LogPosition> append(
-            Topic<T> topic, int partition, byte[] key, T value) {
-        return send(topic, partition, key, codec(topic).encode(value));
+            Topic<T> topic, int partition, byte[] key, T value, Header... headers) {
+        return send(topic, partition, key, codec(topic).encode(value), headers);
     }
 
     /** Appends a record that every consumer skips. */
@@ -155,7 +156,7 @@ public final class EventLog implements AutoCloseable {
     }
 
     private CompletableFuture<LogPosition> send(
-            Topic<?> topic, int partition, byte[] key, byte[] bytes) {
+            Topic<?> topic, int partition, byte[] key, byte[] bytes, Header... headers) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
         try {
             var record =
@@ -164,7 +165,7 @@ public final class EventLog implements AutoCloseable {
                             partition,
                             key,
                             bytes,
-                            RecordMarker.of(topic.name(), bytes));
+                            RecordMarker.of(topic.name(), bytes, headers));
             var _ =
                     producer.send(
                             record,

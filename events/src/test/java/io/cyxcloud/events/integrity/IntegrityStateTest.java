@@ -38,7 +38,7 @@ class IntegrityStateTest {
                                 new LogDiverged(0, "during", 3),
                                 new ReconcileFinished(1, 4, List.of()),
                                 new LogDiverged(0, "after", 5)))
-                .isEqualTo(new IntegrityState(1, false, null));
+                .isEqualTo(new IntegrityState(1, false, null, List.of(), 4));
     }
 
     @Test

@@ -49,9 +49,11 @@ class SlowTransfersIT {
     private static final int LARGE_BYTES = 12 << 20;
 
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private final InMemoryPlacement placement = new InMemoryPlacement();
     @TempDir private Path directory;
     private volatile CountDownLatch commitsMayEnd = new CountDownLatch(0);
     private volatile boolean commitsFail;
+    private volatile Runnable afterPin = () -> {};
     private S3Gateway gateway;
 
     private void start(int pauseTimeoutMs) throws IOException {
@@ -74,7 +76,7 @@ class SlowTransfersIT {
                                         pauseTimeoutMs,
                                         "keepAliveAfterMs",
                                         50)),
-                        slow(new InMemoryPlacement().metadata()),
+                        slow(placement.metadata()),
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
@@ -101,6 +103,17 @@ class SlowTransfersIT {
                 .contains("</CopyObjectResult>")
                 .containsOnlyOnce("<?xml");
         assertThat(exchange("GET", "/bucket/copy", "")).endsWith("hello");
+    }
+
+    @Test
+    void anUploadThatSpansARecoveryIsNotCommitted() throws IOException {
+        start(60_000);
+        placement.recover(1);
+        afterPin = () -> placement.recover(2);
+
+        assertThat(exchange("PUT", "/bucket/small", "late")).startsWith("HTTP/1.1 503 ");
+        assertThat(exchange("GET", "/bucket/small", "")).endsWith("hello");
+        assertThat(exchange("PUT", "/bucket/small", "again")).startsWith("HTTP/1.1 200 ");
     }
 
     @Test
@@ -239,7 +252,11 @@ class SlowTransfersIT {
                         }
                     }
                     try {
-                        return method.invoke(metadata, arguments);
+                        Object result = method.invoke(metadata, arguments);
+                        if (method.getName().equals("pinned")) {
+                            afterPin.run();
+                        }
+                        return result;
                     } catch (InvocationTargetException e) {
                         throw Objects.requireNonNull(e.getCause());
                     }

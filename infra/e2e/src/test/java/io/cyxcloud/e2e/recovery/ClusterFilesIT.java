@@ -100,11 +100,13 @@ final class ClusterFilesIT {
                 Proxy.newProxyInstance(
                         Metadata.class.getClassLoader(),
                         new Class<?>[] {Metadata.class},
-                        (_, method, arguments) -> {
+                        (proxy, method, arguments) -> {
                             if (method.getName().equals("execute")) {
                                 var _ = action.call();
                             }
-                            return method.invoke(metadata, arguments);
+                            return method.getName().equals("pinned")
+                                    ? proxy
+                                    : method.invoke(metadata, arguments);
                         });
     }
 }

@@ -110,6 +110,8 @@ class DisasterIT {
                                 "log.backupEvery=5s");
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             assertThat(IntegrityView.read(cluster.kafka()))
+                    .usingRecursiveComparison()
+                    .ignoringFields("recoveredMs")
                     .isEqualTo(new IntegrityState(2, false, null));
             assertThat(objects.keys()).hasSize(OBJECTS);
             for (String key : objects.keys()) {

@@ -11,6 +11,7 @@ import io.cyxcloud.backup.format.SampleExport;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.restore.LogWriter;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.codec.RecoveryHeader;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.LogReader;
@@ -96,7 +97,12 @@ class LogImportIT {
         assertThat(progress).contains("padded 18 of 18 offsets before the checkpoint");
 
         List<LoggedRecord> restored = new ArrayList<>();
-        IntStream.range(0, 4).forEach(p -> restored.addAll(read(Topics.OBJECT_COMMANDS.name(), p)));
+        long recoveredMs = IntegrityView.read(broker.access()).recoveredMs();
+        for (int p = 0; p < 4; p++) {
+            restored.addAll(read(Topics.OBJECT_COMMANDS.name(), p));
+            Headers fence = restored.removeLast().toConsumerRecord().headers();
+            assertThat(RecoveryHeader.find(fence)).hasValue(recoveredMs);
+        }
         assertThat(restored).containsExactlyInAnyOrderElementsOf(commands(0, 1_000));
         List<LoggedRecord> restoredEvents = read(Topics.OBJECT_EVENTS.name(), 0);
         assertThat(restoredEvents).hasSize(3).contains(first.getLast(), second.getLast());
@@ -110,6 +116,8 @@ class LogImportIT {
                                 Bytes.copyOf(StoreKeys.emittedUpTo().get()),
                                 Bytes.copyOf(ByteBuffer.allocate(8).putLong(START + 200).array())));
         assertThat(IntegrityView.read(broker.access()))
+                .usingRecursiveComparison()
+                .ignoringFields("recoveredMs")
                 .isEqualTo(new IntegrityState(7, false, null));
         try (Admin admin = Admin.create(broker.access().with(Map.of()))) {
             assertThat(

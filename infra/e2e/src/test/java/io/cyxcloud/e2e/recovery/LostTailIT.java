@@ -2,6 +2,7 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
@@ -19,13 +20,20 @@ import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
@@ -126,7 +134,15 @@ class LostTailIT {
         assertThat(run(1, "recover")).as("without a terminal").contains("--yes");
         assertThat(run(0, "recover", "--dry-run")).contains("Plan: save the lost changes");
 
-        reconcile();
+        CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
+        try (ProcessContext process = ProcessContext.connect(config, false, _ -> {})) {
+            Metadata paused = process.metadata(config).pinned();
+            reconcile();
+            BucketId bucket = paused.bucket(BUCKET).orElseThrow().bucket();
+            CommandId id = new CommandId(UUID.randomUUID());
+            var late = new DeleteObject(id, bucket, "key-0", new Always(), 1, null, false);
+            assertThatThrownBy(() -> paused.execute(late)).hasMessageContaining("was recovered");
+        }
         assertAllHave(OLD_BYTES);
     }
 
@@ -341,7 +357,10 @@ class LostTailIT {
         assertThat(starts).hasSize(1);
         assertThat(offsets.getFirst() + IntegrityState.RECORDS_KEPT)
                 .isBetween(interruptedAt + 1, starts.getFirst());
-        assertThat(IntegrityView.read(kafka())).isEqualTo(new IntegrityState(5, false, null));
+        assertThat(IntegrityView.read(kafka()))
+                .usingRecursiveComparison()
+                .ignoringFields("recoveredMs")
+                .isEqualTo(new IntegrityState(5, false, null));
     }
 
     private void assertStateEqualsReplay() throws Exception {

@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.context;
 
 import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
@@ -66,6 +67,8 @@ public final class ProcessContext implements AutoCloseable {
     private final LocalDisks localDisks = new LocalDisks();
     private final LatencyWindow logWrites = new LatencyWindow();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+    private final Object integrityLock = new Object();
+    private @Nullable IntegrityView integrity; // guarded by integrityLock
     private @Nullable EventLog foregroundLog;
     private volatile @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
@@ -319,7 +322,17 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     public CommandLog commandLog() {
-        return CommandLog.of(foregroundLog());
+        return CommandLog.of(foregroundLog(), this::recoveredMs);
+    }
+
+    /** The first call blocks, and needs a role that may read the log's integrity state. */
+    private long recoveredMs() {
+        synchronized (integrityLock) {
+            if (integrity == null) {
+                integrity = opened.add(new IntegrityView(kafka, _ -> {}));
+            }
+            return integrity.state().recoveredMs();
+        }
     }
 
     /** Returns the cluster's keys. The key file is opened on first use and never created. */

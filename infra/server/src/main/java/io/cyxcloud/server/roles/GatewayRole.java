@@ -170,6 +170,10 @@ final class GatewayRole {
         ShardClient disks = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
         awaitMetadata(metadata, context.startup());
+        var _ =
+                metadata
+                        .pinned(); // The first call reads the log, which no request should wait
+                                   // for.
         if (config.net().transport() != Transport.QUIC) { // Idle QUIC connections close in seconds.
             parts.add(NetSection.connectAhead(disks, context));
         }

@@ -87,7 +87,7 @@ final class WorkerRole {
                                     System::nanoTime));
             parts.add(new PollLoop("jobs", engine::poll));
             parts.add(new PollLoop("job metrics", meters::refresh));
-            parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata), meters)));
+            parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata.pinned()), meters)));
             parts.add(
                     context.healthChecks()
                             .register(

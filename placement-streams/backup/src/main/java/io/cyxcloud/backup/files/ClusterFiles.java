@@ -6,6 +6,7 @@ import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
 import io.cyxcloud.events.object.ObjectContent;
@@ -318,13 +319,14 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     /** Stores and commits a stream. Returns false if the condition does not hold. */
     private boolean write(String name, byte[] content, WriteCondition condition)
             throws IOException {
+        Metadata pinned = metadata.pinned();
         // Listed before the commit: once that succeeds, none of these writes can succeed as well.
         List<StreamShards> earlier = earlierWrites(name);
         StorageClass storageClass = writableClass();
         long random = UUID.randomUUID().getLeastSignificantBits();
         StreamId stream = FileStreamIds.of(name, storageClass, random);
-        ObjectReply reply =
-                commit(name, storageClass, store(name, storageClass, stream, content), condition);
+        StreamManifest stored = store(name, storageClass, stream, content);
+        ObjectReply reply = pinned.execute(commit(name, storageClass, stored, condition));
         if (reply instanceof ObjectRejected rejected) {
             // A command that was appended twice may have succeeded the first time.
             if (row(name).filter(row -> manifest(row).stream().equals(stream)).isPresent()) {
@@ -383,7 +385,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         }
     }
 
-    private ObjectReply commit(
+    private static ObjectCommand.ForKey commit(
             String name,
             StorageClass storageClass,
             StreamManifest stream,
@@ -398,10 +400,9 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                                 Map.of(),
                                 new ObjectBody.Streamed(List.of(stream))),
                         ObjectAttributes.DEFAULT.withStorageClass(storageClass.name()));
-        return metadata.execute(
-                CommitObject.withoutAnnotations(
-                                commandId(), SystemBucket.ID, name, version, condition)
-                        .withOrigin(ORIGIN));
+        return CommitObject.withoutAnnotations(
+                        commandId(), SystemBucket.ID, name, version, condition)
+                .withOrigin(ORIGIN);
     }
 
     /** Has the stream's shards deleted, unless it was committed. If this fails, its lease ends. */

@@ -63,4 +63,9 @@ public final class LogIdentity {
         }
         return id;
     }
+
+    /** Returns {@link IntegrityState#recoveredMs} as of the last read. */
+    public long recoveredMs() {
+        return state.recoveredMs();
+    }
 }

@@ -40,6 +40,7 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
     /** Not the process's producer, whose buffer the pages would take from clients. */
     private final EventLog log;
 
+    private long recoveredMs;
     private long nextSpaceCheckNs = System.nanoTime();
 
     /** Takes ownership of the route. */
@@ -63,12 +64,18 @@ final class GrowthSession implements GrowthDriver.Cluster, AutoCloseable {
                     "%s do not have %d partitions; run 'cyxcloud topics grow' again"
                             .formatted(unequal, count));
         }
-        return new GrowthDriver(queries, CommandLog.of(log), this, count);
+        var _ = identity.current();
+        recoveredMs = identity.recoveredMs();
+        return new GrowthDriver(queries, CommandLog.pinnedTo(log, recoveredMs), this, count);
     }
 
     @Override
     public long generation() throws InterruptedException {
-        return identity.current().generation();
+        long generation = identity.current().generation();
+        if (identity.recoveredMs() != recoveredMs) { // A restore can repeat a generation.
+            throw new OperatorException("the log was recovered");
+        }
+        return generation;
     }
 
     @Override

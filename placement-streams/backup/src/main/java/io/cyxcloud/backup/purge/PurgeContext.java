@@ -10,6 +10,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.client.PurgeClient;
@@ -26,11 +27,13 @@ import java.util.function.Supplier;
  * What a purge works with. It owns none of it. Methods block, and throw {@link
  * LogUnavailableException} or {@link io.cyxcloud.placement.api.MetadataUnavailableException}.
  *
+ * @param commands pinned, because a pass's offsets mean nothing in a recovered log
  * @param leaseMs the longest lease of a write
  */
 record PurgeContext(
         KafkaAccess kafka,
         EventLog log,
+        CommandLog commands,
         PurgeClient metadata,
         Supplier<ClusterMap> map,
         ShardClient shards,
@@ -64,7 +67,7 @@ record PurgeContext(
                             new CommandId(UUID.randomUUID()),
                             backedUpMs.applyAsLong(p),
                             purgedOffset.applyAsLong(p));
-            appends.add(log.append(Topics.OBJECT_COMMANDS, p, KEY, command));
+            appends.add(commands.append(Topics.OBJECT_COMMANDS, p, KEY, command));
         }
         List<Long> offsets = new ArrayList<>();
         for (CompletableFuture<LogPosition> append : appends) {

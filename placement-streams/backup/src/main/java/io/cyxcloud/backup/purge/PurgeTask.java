@@ -3,8 +3,10 @@ package io.cyxcloud.backup.purge;
 import io.cyxcloud.backup.checkpoint.CheckpointLeader;
 import io.cyxcloud.backup.checkpoint.LeaderTask;
 import io.cyxcloud.backup.purge.core.PendingPurges;
+import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.purge.PurgeEvent.PurgeWaiting;
 import io.cyxcloud.events.purge.PurgeState;
+import io.cyxcloud.placement.api.CommandLog;
 import io.cyxcloud.placement.api.QueryEndpoint;
 import io.cyxcloud.placement.api.query.MetadataResponse.PurgesResponse;
 import io.cyxcloud.placement.client.PurgeClient;
@@ -194,6 +196,8 @@ public final class PurgeTask implements LeaderTask {
         return new PurgeContext(
                 process.kafka(),
                 process.foregroundLog(),
+                CommandLog.pinnedTo(
+                        process.foregroundLog(), IntegrityView.read(process.kafka()).recoveredMs()),
                 PurgeClient.connect(List.of(own), TlsSection.files(config.tls()), QUERY_DEADLINE),
                 () -> process.cluster().map(),
                 shards,

@@ -118,7 +118,9 @@ public final class LogReconciliation implements AutoCloseable {
                 base.get().write(writer, DerivedTopics.names(applicationId()), replicas);
             }
         }
-        append(LogWriter.finished(admin, generation));
+        long recoveredMs = Math.max(System.currentTimeMillis(), state().recoveredMs() + 1);
+        LogWriter.appendFences(kafka, recoveredMs);
+        append(LogWriter.finished(admin, generation, recoveredMs));
     }
 
     /**

@@ -95,9 +95,9 @@ public final class LogRestore {
             RestoreTarget target = new RestoreTarget(admin, config);
             target.begin(counts);
             try {
-                write(admin, plan, starts, records);
+                long recoveredMs = write(admin, plan, starts, records, counts);
                 restoreGroupOffsets(admin, plan);
-                startGeneration(admin, generation, plan.backup().id());
+                startGeneration(admin, generation, recoveredMs, plan.backup().id());
                 target.finish();
 
             } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
@@ -109,8 +109,13 @@ public final class LogRestore {
         }
     }
 
-    private void write(
-            Admin admin, RestorePlan plan, Map<TopicPartition, Long> starts, Records records)
+    /** Returns the time in the fences. */
+    private long write(
+            Admin admin,
+            RestorePlan plan,
+            Map<TopicPartition, Long> starts,
+            Records records,
+            Map<Topic<?>, Integer> counts)
             throws IOException, InterruptedException {
         try (LogWriter writer = new LogWriter(kafka, admin, progress)) {
             writer.startAt(starts);
@@ -120,7 +125,10 @@ public final class LogRestore {
             records.read(writer::append);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
+            long recoveredMs = Math.max(System.currentTimeMillis(), plan.recoveryPointMs() + 1);
+            writer.endWithFences(counts, recoveredMs);
             writer.finish();
+            return recoveredMs;
         }
     }
 
@@ -149,7 +157,7 @@ public final class LogRestore {
         }
     }
 
-    private void startGeneration(Admin admin, long generation, LogId source)
+    private void startGeneration(Admin admin, long generation, long recoveredMs, LogId source)
             throws InterruptedException {
         try (BrokerLink broker = new BrokerLink(config)) {
             var _ = broker.createTopics(); // those that are not backed up
@@ -157,7 +165,7 @@ public final class LogRestore {
         long nowMs = System.currentTimeMillis();
         byte[] key = RecordKeys.ofText("restore");
         var started = new IntegrityEvent.ReconcileStarted(generation, nowMs);
-        var finished = LogWriter.finished(admin, generation);
+        var finished = LogWriter.finished(admin, generation, recoveredMs);
         LogWriter.appendEvents(kafka, Topics.LOG_INTEGRITY, List.of(started, finished), _ -> key);
         var restored = new BindingEvent.LogRestored(source.cluster());
         LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, List.of(restored), _ -> key);

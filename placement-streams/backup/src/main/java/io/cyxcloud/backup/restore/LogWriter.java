@@ -3,11 +3,13 @@ package io.cyxcloud.backup.restore;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.codec.RecoveryHeader;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -18,6 +20,7 @@ import io.cyxcloud.runtime.log.PartitionLeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -59,6 +63,9 @@ public final class LogWriter implements AutoCloseable {
                             Collectors.toMap(
                                     kind -> kind.outputs().getFirst().baseName(),
                                     AggregateKind::store));
+
+    private static final List<Topic<?>> FENCED =
+            List.of(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS);
 
     private record StorePartition(String store, int partition) {
         TopicPartition changelog() {
@@ -106,7 +113,7 @@ public final class LogWriter implements AutoCloseable {
     }
 
     /** Returns the event that lets the folds of a new generation start. */
-    public static ReconcileFinished finished(Admin admin, long generation)
+    public static ReconcileFinished finished(Admin admin, long generation, long recoveredMs)
             throws InterruptedException {
         Map<String, List<Long>> ends =
                 Offsets.byTopic(
@@ -117,8 +124,40 @@ public final class LogWriter implements AutoCloseable {
                                         Topics.WITH_INITIAL_COUNT.name())));
         List<Long> commands = ends.getOrDefault(Topics.OBJECT_COMMANDS.baseName(), List.of());
         boolean hasGrown = ends.values().stream().anyMatch(other -> other.size() < commands.size());
-        return new ReconcileFinished(
-                generation, System.currentTimeMillis(), hasGrown ? commands : List.of());
+        return new ReconcileFinished(generation, recoveredMs, hasGrown ? commands : List.of());
+    }
+
+    /** Appends a recovery's fences to a log that has other producers. */
+    public static void appendFences(KafkaAccess kafka, long recoveredMs)
+            throws InterruptedException {
+        try (var producer = producer(kafka)) {
+            for (var fence :
+                    fences(topic -> producer.partitionsFor(topic.name()).size(), recoveredMs)) {
+                var _ = producer.send(fence).get();
+            }
+        } catch (ExecutionException e) {
+            throw new LogUnavailableException(String.valueOf(e.getCause()), e);
+        }
+    }
+
+    /** Appends a recovery's fences, and fails if another producer's record precedes them. */
+    void endWithFences(Map<Topic<?>, Integer> counts, long recoveredMs) {
+        fences(topic -> counts.getOrDefault(topic, 0), recoveredMs).forEach(this::send);
+    }
+
+    private static List<ProducerRecord<byte[], byte[]>> fences(
+            ToIntFunction<Topic<?>> partitionCount, long recoveredMs) {
+        // An anchor's checksum covers the key, but no header.
+        byte[] key = RecordKeys.ofText("recovered-" + recoveredMs);
+        long nowMs = System.currentTimeMillis();
+        List<ProducerRecord<byte[], byte[]>> fences = new ArrayList<>();
+        for (Topic<?> topic : FENCED) {
+            var headers = RecordMarker.of(topic.name(), EMPTY, RecoveryHeader.of(recoveredMs));
+            for (int p = 0; p < partitionCount.applyAsInt(topic); p++) {
+                fences.add(new ProducerRecord<>(topic.name(), p, nowMs, key, EMPTY, headers));
+            }
+        }
+        return fences;
     }
 
     /** Makes partitions begin at these offsets. Call it before appending. */

@@ -64,6 +64,43 @@ class GrowthDriverTest {
     private static final int STEPS_MAX = 100;
 
     @Test
+    void aDriverFromBeforeARecoveryTakesNoStep() throws InterruptedException {
+        Cluster cluster = new Cluster(4);
+        cluster.placement.recover(1);
+        var queries = new RetryingQueryClient(cluster.placement.route());
+        var paused = new GrowthDriver(queries, cluster.placement.pinned(), cluster, TARGET);
+        cluster.placement.recover(2);
+        var next = new GrowthDriver(queries, cluster.placement.pinned(), cluster, TARGET);
+        do {
+            var before = IntStream.range(0, TARGET).mapToObj(cluster::layout).toList();
+            var _ = paused.step();
+            assertThat(IntStream.range(0, TARGET).mapToObj(cluster::layout)).isEqualTo(before);
+        } while (next.step());
+        cluster.finish();
+    }
+
+    @Test
+    void laterPartitionsInheritTheFenceOfARecovery() throws InterruptedException {
+        Cluster cluster = new Cluster(32);
+        cluster.placement.recover(1);
+        Metadata paused = cluster.client.pinned();
+        cluster.placement.recover(2);
+        cluster.placement.addPartitions(2 * TARGET);
+        cluster.drive(cluster.driver(2 * TARGET));
+
+        assertThat(cluster.keys).anyMatch(key -> Partitions.of(BUCKET, key, 2 * TARGET) >= TARGET);
+        for (String key : cluster.keys) {
+            var delete =
+                    new ObjectCommand.DeleteObject(
+                            newId(), BUCKET, key, new WriteCondition.Always(), 1, null, false);
+            assertThatThrownBy(() -> paused.execute(delete)).hasMessageContaining("was recovered");
+            assertThat(cluster.client.object(BUCKET, key)).isPresent();
+            cluster.client.pinned().execute(delete);
+            assertThat(cluster.client.object(BUCKET, key)).isEmpty();
+        }
+    }
+
+    @Test
     void aBarrierSeparatesAllStepsAndEventsPrecedeTheSwitch() throws Exception {
         var cluster = new Cluster(1);
         cluster.finish();

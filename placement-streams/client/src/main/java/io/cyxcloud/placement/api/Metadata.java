@@ -463,6 +463,13 @@ public interface Metadata extends AutoCloseable {
     Metadata fencedBy(Runnable check);
 
     /**
+     * Returns a view whose commands have no effect, and fail as unavailable, once the log has been
+     * recovered again. Work must take it before the reads and the shard writes that its commands
+     * rely on. Until that recovery, each call returns the same view. It needs no closing.
+     */
+    Metadata pinned();
+
+    /**
      * Returns a read-only view whose results may be stale. Owners respond from their current state
      * without fetching the end offset, so reads work while the event log is unreachable. The view
      * needs no closing.

@@ -122,6 +122,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -150,6 +151,7 @@ public final class RoutedMetadata implements Metadata {
     private final MetadataRoute route;
     private final CommandLog log;
     private final @Nullable BucketId settingsOf;
+    private final AtomicReference<RoutedMetadata> pinned = new AtomicReference<>(this);
     private @Nullable Metadata staleOk; // guarded by this
 
     /**
@@ -181,30 +183,25 @@ public final class RoutedMetadata implements Metadata {
 
     /**
      * Creates a client that shares the query client and clock of another but has its own bucket
-     * directory or executor.
+     * directory or log.
      */
-    private RoutedMetadata(
-            RoutedMetadata source, BucketDirectory buckets, CommandExecutor commands) {
-        this(source, buckets, commands, source.settingsOf);
-    }
-
     private RoutedMetadata(
             RoutedMetadata source,
             BucketDirectory buckets,
-            CommandExecutor commands,
+            CommandLog log,
             @Nullable BucketId settingsOf) {
         this.settingsOf = settingsOf;
         this.route = source.route;
-        this.log = source.log;
+        this.log = log;
         this.clock = source.clock;
         this.client = source.client;
         this.partitions = source.partitions;
-        this.commands = commands;
+        this.commands = new CommandExecutor(log, client, partitions);
         this.buckets = buckets;
         this.merged = new MergedReads(client, partitions);
         this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
-        this.deletion = source.deletion;
-        this.rulesBroadcast = source.rulesBroadcast;
+        this.deletion = new BucketDeletion(commands, Clock.systemUTC());
+        this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
         this.deadline = source.deadline;
     }
 
@@ -571,18 +568,24 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public Metadata pinnedTo(BucketRow bucket) {
-        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket), commands);
+        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket), log, settingsOf);
     }
 
     @Override
     public Metadata withSettingsOf(DeletedBucket bucket) {
-        return new RoutedMetadata(this, buckets, commands, bucket.row().bucket());
+        return new RoutedMetadata(this, buckets, log, bucket.row().bucket());
     }
 
     @Override
     public Metadata fencedBy(Runnable check) {
-        return new RoutedMetadata(
-                this, buckets, new CommandExecutor(log.fencedBy(check), client, partitions));
+        return new RoutedMetadata(this, buckets, log.fencedBy(check), settingsOf);
+    }
+
+    @Override
+    public Metadata pinned() {
+        CommandLog now = log.pinned();
+        return pinned.updateAndGet(last ->
+                last.log.equals(now) ? last : new RoutedMetadata(this, buckets, now, settingsOf));
     }
 
     @Override

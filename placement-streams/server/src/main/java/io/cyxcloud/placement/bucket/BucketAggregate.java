@@ -54,6 +54,10 @@ public final class BucketAggregate implements Aggregate<BucketReply> {
     }
 
     private Change<BucketReply> decide(BucketCommand command, InputRecord at) {
+        if (at.isOutdated()) {
+            var reply = new BucketRejected(Rejection.LOG_RECOVERED, "");
+            return new Change<>(command.commandId(), reply, () -> {}, List::of);
+        }
         if (command instanceof SaveJob save) {
             return decideJob(save, at);
         }

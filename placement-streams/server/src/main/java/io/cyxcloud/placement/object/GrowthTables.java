@@ -85,7 +85,10 @@ public final class GrowthTables {
 
     private void journal(Bytes key, int valueBytes, long offset) {
         int owner = RowOwners.of(key, layout.targetCount());
-        if (owner != RowOwners.LOCAL && owner != partition) {
+        // A recovery fences the children itself, and its fence is not a command.
+        if (owner != RowOwners.LOCAL
+                && owner != partition
+                && !key.equals(StoreKeys.recoveryFence())) {
             rows.mark(ObjectKeys.journalEntry(offset, key));
             putLease(lease().plus(key.get().length + valueBytes));
         }
@@ -112,7 +115,12 @@ public final class GrowthTables {
         store(
                 switch (command.step()) {
                     case CLEAR ->
-                            dropBatch(next, at -> at.get()[0] != ObjectKeys.LAYOUT, rows::drop);
+                            dropBatch(
+                                    next,
+                                    at ->
+                                            at.get()[0] != ObjectKeys.LAYOUT
+                                                    && !at.equals(StoreKeys.recoveryFence()),
+                                    rows::drop);
                     case PRUNE ->
                             dropBatch(
                                     next,

@@ -158,6 +158,11 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private Change<ObjectReply> admit(ObjectCommand sent, InputRecord at) {
         growth.beginCommand(at.offset());
         boolean isPaused = !growth.layout().phase().isWritable();
+        if (at.isOutdated()) {
+            var reply = new ObjectRejected(Rejection.LOG_RECOVERED, "");
+            Runnable store = isPaused ? () -> {} : () -> purgeAgain(sent, at);
+            return new Change<>(sent.commandId(), reply, store, List::of);
+        }
         return switch (sent) {
             case AdvanceGrowth step when isPaused && allowsWrites(step, at.offset()) ->
                     new Change<>(
@@ -199,10 +204,18 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         ticks = scheduleTicks();
     }
 
-    private void purgeAgain(AdoptRows late, InputRecord at) {
+    /** An ignored command stays in the log, and may hold the data of a purged object. */
+    private void purgeAgain(ObjectCommand late, InputRecord at) {
         var now = new CommandTimestamp(clocks.current().timeMs(), at.offset());
-        growth.purgedIn(late, history)
-                .ifPresent(name -> purges.add(name.bucket().visible(), name.key(), LATE_COPY, now));
+        if (late instanceof AdoptRows page) {
+            growth.purgedIn(page, history)
+                    .ifPresent(name ->
+                            purges.add(name.bucket().visible(), name.key(), LATE_COPY, now));
+        } else if (late instanceof ForKey write
+                && PurgeDecider.mayRepeatPurged(
+                        write, history.purgedMs(write.bucket(), write.key()))) {
+            purges.add(write.bucket(), write.key(), LATE_COPY, now);
+        }
     }
 
     private Change<ObjectReply> decide(ObjectCommand sent, InputRecord record) {

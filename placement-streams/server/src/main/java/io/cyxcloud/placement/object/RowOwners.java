@@ -17,7 +17,7 @@ final class RowOwners {
     /** The row stays. It describes this partition's log, or is a sum. */
     static final int LOCAL = -2;
 
-    private static final String COPIED = "BCDFGHJKLMNTYrsty";
+    private static final String COPIED = "BCDFGHJKLMNTY_rsty";
     private static final String STAYING = "\0EIPRSfz";
     private static final String MOVING = "AOQUVWXZabcdeghijklmnopquvw";
 

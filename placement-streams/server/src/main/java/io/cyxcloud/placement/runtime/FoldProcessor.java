@@ -36,6 +36,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     private ProcessorContext<SinkKey, byte[]> task;
     private List<String> inputs;
     private Aggregate<?> aggregate;
+    private RecoveryFence fence;
     private @Nullable SourcePositions positions;
     private @Nullable EmittedCommands emitted;
 
@@ -88,6 +89,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
                 kind.repliesToCommands()
                         ? new EmittedCommands(kind.outputs().getFirst(), context, emittedOffsets)
                         : null;
+        fence = new RecoveryFence(context.rows());
         aggregate = opener.apply(context);
     }
 
@@ -109,7 +111,12 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
                     source,
                     record,
                     new InputRecord(
-                            at.topic(), at.partition(), anchor, record.key(), record.timestamp()));
+                            at.topic(),
+                            at.partition(),
+                            anchor,
+                            record.key(),
+                            record.timestamp(),
+                            fence.rejects(record)));
         }
     }
 
@@ -131,6 +138,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
         progress.getFirst()
                 .write(() -> {
                     stored.add(first.storeAll());
+                    fence.apply(at.topic(), record);
                     if (positions != null) {
                         positions.advance(source, at.anchor());
                     }

@@ -6,16 +6,22 @@ import org.apache.kafka.common.header.Headers;
  * The coordinates of the record that is being decided.
  *
  * @param timestampMs the record's timestamp, Unix ms
+ * @param isOutdated whether its sender began its work before the latest recovery of the log
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record InputRecord(
-        String topic, int partition, RecordAnchor anchor, byte[] key, long timestampMs) {
+        String topic,
+        int partition,
+        RecordAnchor anchor,
+        byte[] key,
+        long timestampMs,
+        boolean isOutdated) {
     public long offset() {
         return anchor.offset();
     }
 
     public InputRecord withTimestamp(long newTimestampMs) {
-        return new InputRecord(topic, partition, anchor, key, newTimestampMs);
+        return new InputRecord(topic, partition, anchor, key, newTimestampMs, isOutdated);
     }
 
     /** Returns the id header of the event with this index among those derived from the record. */

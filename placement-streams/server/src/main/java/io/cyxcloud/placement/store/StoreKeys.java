@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * 'H'                                             log time of the last command, Unix ms
  * 'R'  partition(4)                               checksum of the references sent to, or received
  *                                                 from, that partition
+ * '_'  zeros(16)                                  time of the latest recovery's fence, Unix ms
  * 'm'                                             cluster map
  * </pre>
  */
@@ -40,6 +41,11 @@ public final class StoreKeys {
      */
     public static Bytes emittedUpTo() {
         return position(EMITTED_UP_TO);
+    }
+
+    /** The zeros let {@link EmptyPrefixes} spare a log that was never recovered the lookups. */
+    public static Bytes recoveryFence() {
+        return new KeyBuilder('_').number(0).number(0).key();
     }
 
     static Bytes time() {

@@ -80,6 +80,7 @@ public final class SystemObjectWriter {
             long lengthBytes,
             WriteCondition condition)
             throws IOException {
+        Backend pinned = backend.pinned();
         boolean isKnown = lengthBytes != RequestBody.UNKNOWN_LENGTH;
         quotas.reserve(target, new StoredSize(1, isKnown ? lengthBytes : 0));
         Map<String, String> headers = Map.of("content-type", contentType);
@@ -114,7 +115,7 @@ public final class SystemObjectWriter {
         backend.readThrough()
                 .source(backend.metadata(), target)
                 .ifPresent(source -> ReadThrough.beforeClientWrite(backend, source, commit));
-        var _ = S3ErrorMapper.written(backend.metadata().execute(commit));
+        var _ = S3ErrorMapper.written(pinned.metadata().execute(commit));
         return version;
     }
 

@@ -299,7 +299,7 @@ public final class S3Dispatcher {
                         backend.nowMs().getAsLong(),
                         staleOk,
                         context::countPolicyEvaluation);
-        Backend view = staleOk ? backend.staleOk() : backend;
+        Backend view = staleOk ? backend.staleOk() : backend.pinned();
         List<RequiredPermission> required = RequiredPermissions.of(operation, head, resource.key());
         String bucket = resource.bucket();
         AuthorizedBucket target =

@@ -78,6 +78,12 @@ public record Backend(
                 packs == null ? null : packs.withOrigin(origin));
     }
 
+    /** Returns the backend for one operation; see {@link Metadata#pinned}. */
+    public Backend pinned() {
+        Metadata pinned = metadata.pinned();
+        return metadata.equals(pinned) ? this : copyWith(pinned, writer, reader, inline, packs);
+    }
+
     /** Returns a copy that allows stale metadata reads. */
     public Backend staleOk() {
         return copyWith(

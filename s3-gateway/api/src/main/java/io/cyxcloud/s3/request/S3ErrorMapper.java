@@ -89,7 +89,7 @@ public final class S3ErrorMapper {
 
     public static S3Exception of(Rejection reason, String detail) {
         return switch (reason) {
-            case BUCKET_FENCED, WRITES_PAUSED, WRONG_PARTITION ->
+            case BUCKET_FENCED, WRITES_PAUSED, WRONG_PARTITION, LOG_RECOVERED ->
                     S3Error.OPERATION_ABORTED.failure();
             case NO_SUCH_UPLOAD -> S3Error.NO_SUCH_UPLOAD.failure();
             case INVALID_PART -> S3Error.INVALID_PART.failure();

@@ -45,7 +45,7 @@ public final class JobEngine implements AutoCloseable {
     /** Since when a job of another worker has had a revision, and whether it had work then. */
     private record Sighting(CommandId revision, long sinceNs, boolean hadWork) {}
 
-    private final JobStore store;
+    private final Metadata metadata;
     private final String owner;
     private final Function<JobKind, JobType> types;
     private final LongSupplier nanoTime;
@@ -54,6 +54,8 @@ public final class JobEngine implements AutoCloseable {
 
     /** For how many polls in a row each free job has been left to other workers. */
     private final Map<String, Integer> deferrals = new HashMap<>();
+
+    private JobStore store;
 
     /**
      * Creates an engine, which starts nothing before {@link #poll}.
@@ -66,6 +68,7 @@ public final class JobEngine implements AutoCloseable {
             String name,
             Function<JobKind, JobType> types,
             LongSupplier nanoTime) {
+        this.metadata = metadata;
         this.store = new JobStore(metadata);
         this.owner = name + "#" + UUID.randomUUID().toString().substring(0, 8);
         this.types = types;
@@ -77,6 +80,12 @@ public final class JobEngine implements AutoCloseable {
      * Fails as {@link Metadata} does.
      */
     public Duration poll() {
+        Metadata pinned = metadata.pinned();
+        if (!store.metadata().equals(pinned)) {
+            // After a recovery, jobs resume from the cursors that the recovered log has.
+            runs.values().forEach(run -> run.follow(null));
+            store = new JobStore(pinned);
+        }
         Map<String, JobRow> running =
                 store.list("", "", true).collect(Collectors.toMap(JobRow::id, job -> job));
         runs.forEach((id, run) -> run.follow(running.get(id)));

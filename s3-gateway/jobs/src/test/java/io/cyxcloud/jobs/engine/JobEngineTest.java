@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,7 +47,8 @@ class JobEngineTest {
 
     record Count(long count, String summary) implements JobWork.Cursor {}
 
-    private final Metadata metadata = new InMemoryPlacement().metadata();
+    private final InMemoryPlacement placement = new InMemoryPlacement();
+    private final Metadata metadata = placement.metadata();
     private final JobStore store = new JobStore(metadata);
     private final BucketId bucket = new BucketId(UUID.randomUUID());
     private final AtomicLong nowNs = new AtomicLong();
@@ -109,6 +111,29 @@ class JobEngineTest {
         }
         former.join(Duration.ofMinutes(1));
         assertThat(job().lease().owner()).startsWith("second");
+        assertThat(nextRun().metadata().execute(write)).isInstanceOf(BucketReply.BucketDone.class);
+    }
+
+    @Test
+    void aRecoveryFencesEachRunAndStartsAnother() throws Exception {
+        var _ = nextRun();
+        Callable<Boolean> restarts =
+                () -> {
+                    first.poll();
+                    return !runs.isEmpty();
+                };
+        placement.recover(1);
+        await().atMost(Duration.ofMinutes(1)).until(restarts);
+        JobRun former = nextRun();
+        placement.recover(2);
+
+        var write =
+                new BucketCommand.ConfigureBucket(
+                        command(), "b", BucketSetting.TAGGING, Bytes.EMPTY, 0, bucket);
+        assertThatThrownBy(() -> former.metadata().execute(write))
+                .hasMessageContaining("was recovered");
+        assertThat(metadata.setting("b", BucketSetting.TAGGING)).isEmpty();
+        await().atMost(Duration.ofMinutes(1)).until(restarts);
         assertThat(nextRun().metadata().execute(write)).isInstanceOf(BucketReply.BucketDone.class);
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.testkit.metadata;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecoveryHeader;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.log.LogPosition;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 
 /**
  * The placement service without a broker. The production bucket, object and identity processors
@@ -63,6 +65,7 @@ public final class InMemoryPlacement implements CommandLog {
     private final Map<TopicPartition, InMemoryTask> tasks = new HashMap<>(); // guarded by this
     private final QueryService queries;
     private volatile QueryService staleQueries;
+    private volatile CommandLog pinned = this;
     private volatile int objectPartitions;
     private Consumer<IdentityEvent> identityListener = _ -> {}; // guarded by this
 
@@ -115,6 +118,37 @@ public final class InMemoryPlacement implements CommandLog {
     public synchronized void skipCommands(int partition, long count) {
         task(Topics.OBJECT_COMMANDS, partition).skipOffsets(count);
         var _ = appendTick(partition);
+    }
+
+    /** Appends a recovery's fences, and loses nothing. Pins have no effect before the first. */
+    public synchronized void recover(long recoveredMs) {
+        Header header = RecoveryHeader.of(recoveredMs);
+        for (Topic<?> topic : List.of(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)) {
+            for (int p = 0; p < partitionCount(topic); p++) {
+                var _ = task(topic, p).process(topic, new byte[0], new byte[0], 1, header);
+            }
+        }
+        pinned =
+                new CommandLog() {
+                    @Override
+                    public <T> CompletableFuture<LogPosition> append(
+                            Topic<T> topic, int partition, byte[] key, T value) {
+                        long offset =
+                                process(topic, partition, key, value, clockMs.getAsLong(), header);
+                        return CompletableFuture.completedFuture(
+                                new LogPosition(partition, offset));
+                    }
+
+                    @Override
+                    public int partitionCount(Topic<?> topic) {
+                        return InMemoryPlacement.this.partitionCount(topic);
+                    }
+                };
+    }
+
+    @Override
+    public CommandLog pinned() {
+        return pinned;
     }
 
     /** Returns a route for queries to single partitions. */
@@ -182,10 +216,10 @@ public final class InMemoryPlacement implements CommandLog {
     }
 
     private synchronized <T> long process(
-            Topic<T> topic, int partition, byte[] key, T command, long timeMs) {
+            Topic<T> topic, int partition, byte[] key, T command, long timeMs, Header... headers) {
         InMemoryTask task = task(topic, partition);
         long offset = task.endOffset();
-        List<byte[]> emitted = task.process(topic, key, encode(command), timeMs);
+        List<byte[]> emitted = task.process(topic, key, encode(command), timeMs, headers);
         if (topic.equals(Topics.IDENTITY_COMMANDS)) {
             emitted.stream().map(IDENTITY_EVENT::decode).forEach(identityListener);
         }

@@ -6,6 +6,7 @@ import io.cyxcloud.placement.runtime.SinkKey;
 import java.io.File;
 import java.util.List;
 import java.util.Properties;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.TaskId;
 import org.apache.kafka.streams.processor.api.MockProcessorContext;
@@ -61,11 +62,12 @@ final class InMemoryTask {
      * Processes an encoded command at a log time (Unix ms), and returns the encoded records that it
      * emits.
      */
-    List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs) {
+    List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs, Header... headers) {
         context.resetForwards();
         context.setCurrentSystemTimeMs(timeMs);
         context.setRecordMetadata(topic.name(), context.taskId().partition(), endOffset++);
-        processor.process(new Record<>(key, value, timeMs, RecordMarker.of(topic.name(), value)));
+        processor.process(
+                new Record<>(key, value, timeMs, RecordMarker.of(topic.name(), value, headers)));
         return context.forwarded().stream().<byte[]>map(out -> out.record().value()).toList();
     }
 }

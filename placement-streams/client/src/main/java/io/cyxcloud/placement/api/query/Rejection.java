@@ -48,5 +48,7 @@ public enum Rejection {
     /** A clone is being cut, or the partition count switches. The client repeats the command. */
     WRITES_PAUSED,
     /** Another partition owns the key. The metadata client routes the command again. */
-    WRONG_PARTITION
+    WRONG_PARTITION,
+    /** The sender began its work before a recovery of the log. The metadata client throws. */
+    LOG_RECOVERED
 }

@@ -66,11 +66,17 @@ public final class CommandExecutor {
                                 RecordKeys.ofText(command.name()),
                                 command),
                         deadline);
-        return client.query(
-                        new FindBucketOutcome(at.offset(), command.commandId(), command.name()),
-                        BucketOutcomeResponse.class,
-                        deadline)
-                .reply();
+        BucketReply reply =
+                client.query(
+                                new FindBucketOutcome(
+                                        at.offset(), command.commandId(), command.name()),
+                                BucketOutcomeResponse.class,
+                                deadline)
+                        .reply();
+        if (reply instanceof BucketReply.BucketRejected rejected) {
+            failIfRecovered(rejected.reason());
+        }
+        return reply;
     }
 
     public IdentityReply execute(IdentityCommand command, Deadline deadline) {
@@ -241,9 +247,19 @@ public final class CommandExecutor {
     }
 
     private static boolean mustRepeat(ObjectReply reply) {
-        return reply instanceof ObjectRejected rejected
-                && (rejected.reason() == Rejection.WRITES_PAUSED
-                        || rejected.reason() == Rejection.WRONG_PARTITION);
+        if (!(reply instanceof ObjectRejected rejected)) {
+            return false;
+        }
+        failIfRecovered(rejected.reason());
+        return rejected.reason() == Rejection.WRITES_PAUSED
+                || rejected.reason() == Rejection.WRONG_PARTITION;
+    }
+
+    private static void failIfRecovered(Rejection reason) {
+        if (reason == Rejection.LOG_RECOVERED) {
+            throw new MetadataUnavailableException(
+                    "the log was recovered after this operation began. If a retry fails too, restart this process");
+        }
     }
 
     private ObjectReply outcome(
