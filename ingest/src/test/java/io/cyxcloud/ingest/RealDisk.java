@@ -96,6 +96,11 @@ final class RealDisk implements ShardHandler, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Long> checksum() {
+        return CompletableFuture.failedFuture(unsupported());
+    }
+
+    @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return CompletableFuture.failedFuture(unsupported());
     }

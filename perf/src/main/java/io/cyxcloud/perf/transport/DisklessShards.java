@@ -60,6 +60,11 @@ final class DisklessShards implements ShardHandler {
     }
 
     @Override
+    public CompletableFuture<Long> checksum() {
+        return CompletableFuture.completedFuture(0L);
+    }
+
+    @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return stat(from, id);
     }

@@ -37,18 +37,11 @@ import org.jspecify.annotations.Nullable;
 record LiveDisks(PurgeContext context) implements LostWrites.Disks {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final int FENCE_POLLS_MAX = 120;
-    private static final int CHECKSUM_POLLS_MAX = 8;
 
     @Override
     public boolean checksumsAgree(DiskId disk) throws InterruptedException {
         long checksum = call(disk, at -> context.shards().checksum(disk, at));
-        for (int poll = 0; poll < CHECKSUM_POLLS_MAX; poll++) {
-            if (records(disk).checksum() == checksum) {
-                return true;
-            }
-            Thread.sleep(POLL);
-        }
-        return false;
+        return records(disk).reaches(checksum, Thread::sleep);
     }
 
     @Override

@@ -19,7 +19,7 @@ final class RevokedLeases {
 
     private final Rows rows;
 
-    /** Spares the commits a lookup. */
+    /** Spares the commits a lookup. The store cannot: each stream is a prefix of its own. */
     private boolean isEmpty;
 
     RevokedLeases(Rows rows) {

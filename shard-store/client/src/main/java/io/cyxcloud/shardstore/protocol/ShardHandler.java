@@ -52,8 +52,5 @@ public interface ShardHandler {
      * Returns the sum of {@link ShardId#checksum} over all shards. The disk delays its later events
      * for a few seconds, so that the metadata reaches the same sum even under load.
      */
-    default CompletableFuture<Long> checksum() {
-        return CompletableFuture.failedFuture(
-                new ShardException(ShardFailure.REJECTED, "this disk keeps no checksum"));
-    }
+    CompletableFuture<Long> checksum();
 }

@@ -5,6 +5,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +44,13 @@ public final class MetadataInventory {
         Page held(int partition, @Nullable ChunkId from, int chunksMax);
     }
 
+    /** Waits between two polls. */
+    public interface Sleeper<E extends Exception> {
+        void sleep(Duration time) throws E;
+    }
+
+    private static final Duration HOLD_POLL = Duration.ofMillis(500);
+    private static final int HOLD_POLLS_MAX = 3;
     private static final int PAGE_CHUNKS = 500;
 
     private final Source source;
@@ -56,6 +64,17 @@ public final class MetadataInventory {
         return IntStream.range(0, source.partitions())
                 .mapToLong(partition -> source.held(partition, null, 1).checksum())
                 .sum();
+    }
+
+    /** Returns whether the checksum reaches a disk's while that disk holds back later events. */
+    public <E extends Exception> boolean reaches(long checksum, Sleeper<E> sleeper) throws E {
+        for (int poll = 0; checksum() != checksum; poll++) {
+            if (poll == HOLD_POLLS_MAX) {
+                return false;
+            }
+            sleeper.sleep(HOLD_POLL);
+        }
+        return true;
     }
 
     /** Returns the metadata's record of one shard, if any. */

@@ -56,9 +56,6 @@ final class ReconcileRound {
     /** A scan of this many shards takes about as long as a comparison with held events. */
     private static final int SCANNED_BEFORE_HOLD = 1 << 14;
 
-    private static final Duration HOLD_POLL = Duration.ofMillis(500);
-    private static final int HOLD_POLLS_MAX = 3;
-
     /** A shard that keeps changing for this many attempts is left for the next round. */
     private static final int PUBLISH_ATTEMPTS_MAX = 5;
 
@@ -153,14 +150,7 @@ final class ReconcileRound {
     boolean checksumsAgree() {
         disks.holdEvents(LocalShards.HOLD);
         try {
-            long checksum = disks.checksum();
-            for (int poll = 0; poll < HOLD_POLLS_MAX; poll++) {
-                sleeper.await(HOLD_POLL);
-                if (metadata.checksum() == checksum) {
-                    return true;
-                }
-            }
-            return false;
+            return metadata.reaches(disks.checksum(), sleeper::await);
         } finally {
             disks.holdEvents(Duration.ZERO);
         }

@@ -128,6 +128,11 @@ public final class InMemoryShardHandler implements ShardHandler {
     }
 
     @Override
+    public CompletableFuture<Long> checksum() {
+        return async(() -> shards.keySet().stream().mapToLong(ShardId::checksum).sum());
+    }
+
+    @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
         return async(() -> {
             byte[] shard = find(id);
