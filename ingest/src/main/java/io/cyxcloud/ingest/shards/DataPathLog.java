@@ -17,9 +17,19 @@ public interface DataPathLog {
 
     CompletableFuture<?> append(ShardEvent event);
 
+    /** Returns whether the events are discarded. */
+    default boolean discards() {
+        return false;
+    }
+
     /** Returns an implementation that discards events, for readers without an event log. */
     static DataPathLog none() {
         return new DataPathLog() {
+            @Override
+            public boolean discards() {
+                return true;
+            }
+
             @Override
             public CompletableFuture<?> append(PlacementEvent event) {
                 return CompletableFuture.completedFuture(null);

@@ -44,6 +44,9 @@ public final class ShardFailureReporter {
     }
 
     public void missing(ShardId shard, DiskId disk) {
+        if (log.discards()) {
+            return; // The reader had the shard from its disk's listing, so it was just deleted.
+        }
         long nowMs = System.currentTimeMillis();
         report(new ShardMissing(shard, disk, reporter, nowMs), Level.WARN);
     }

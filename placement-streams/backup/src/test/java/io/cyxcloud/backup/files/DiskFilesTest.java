@@ -4,6 +4,12 @@ import static io.cyxcloud.events.value.StorageClass.STANDARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
+import ch.qos.logback.core.read.ListAppender;
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
@@ -206,6 +212,28 @@ final class DiskFilesTest {
                 .containsExactly(unknown);
     }
 
+    /** The search for orphans races with the disks' deletion of the files just removed. */
+    @Test
+    void aFileThatIsDeletedAfterItsListingCausesNoWarning() throws IOException {
+        StreamId stream = nodes.write(keys, NAME, STANDARD, content);
+        var listed = files().listing(FileStreamIds.ofName(NAME));
+        nodes.lose(stream, 14);
+        var logger = (Logger) LoggerFactory.getLogger(ShardFailureReporter.class);
+        var events = new ListAppender<ILoggingEvent>();
+        events.start();
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(events);
+        try {
+            assertThat(files().writes(listed).unreadable()).hasSize(1);
+        } finally {
+            logger.detachAppender(events);
+            logger.setLevel(level);
+        }
+        assertThat(List.copyOf(events.list))
+                .noneMatch(one -> one.getFormattedMessage().contains(stream.toString()));
+    }
+
     @Test
     void readsStoppedDisks() throws IOException {
         var _ = nodes.write(keys, NAME, StorageClass.COMPACT, content);
@@ -243,4 +271,6 @@ final class DiskFilesTest {
         random.nextBytes(bytes);
         return bytes;
     }
+
+
 }
