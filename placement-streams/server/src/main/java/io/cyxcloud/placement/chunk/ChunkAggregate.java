@@ -188,7 +188,18 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private Change<Void> decideShardEvent(ShardEvent event, InputRecord at) {
         pace.onShardEvent();
         quorums.shardEventFolded(context.wallClockMs() - at.timestampMs());
-        return change(List.of(decider().decide(tables, event, context.wallClockMs())), at);
+        ChunkDecision decision = decider().decide(tables, event, context.wallClockMs());
+        Change<Void> change = change(List.of(decision), at);
+        ChunkRow after = decision.row() == null ? decision.before() : decision.row();
+        if (after == null || !(event instanceof ShardEvent.ShardDeleted)) {
+            return change;
+        }
+        return new Change<>(
+                () -> {
+                    tables.noteDeletion(event.shard(), after, at.timestampMs());
+                    change.store().run();
+                },
+                change.outputs());
     }
 
     private void fold(StreamEvent event) {

@@ -31,6 +31,7 @@ import java.util.Set;
  * </ul>
  *
  * <p>If there are too many, the response says so, and omits the chunks that may only seem degraded.
+ * It does the same with a loss that stream events which are not folded yet may explain.
  */
 final class ChunkCountQuery {
     /** About 20 ms, for which the fold may have to wait. */
@@ -85,15 +86,22 @@ final class ChunkCountQuery {
         boolean mayHaveMoreGarbage = hasErased && collectErased();
 
         outdated.values().forEach(row -> tally.add(row, row.level(), -1));
-        if (isRecounting && hasReturned) {
-            var _ = tally.removeDegraded(_ -> true);
-        } else if (mayHaveMoreGarbage) {
-            isRecounting |= tally.removeDegraded(ChunkLevels::isErased);
-        }
         ChunkLevels levels = new ChunkLevels(members);
         var unavailable = new UnavailableDisks(down, status.unavailable().draining());
+        // The cause of a deletion is certain to be folded only once all watermarks have reached it.
+        boolean awaitsRelease = outdated.entrySet().removeIf(one -> ChunkLevels.hasGoneCopy(one.getValue()) && tables.earlyDeletionMs(one.getKey()) > logMs
+            && ChunkLevels.isErased(level(levels, unavailable, one.getKey(), one.getValue())));
+        if (isRecounting && hasReturned) {
+            var _ = tally.removeDegraded(_ -> true);
+        } else if (mayHaveMoreGarbage || awaitsRelease) {
+            isRecounting |= tally.removeDegraded(ChunkLevels::isErased);
+        }
         outdated.forEach((chunk, row) -> tally.add(row, level(levels, unavailable, chunk, row), 1));
-        return new ChunkCountsResponse(tally.counts(), isRecounting);
+        // A replay passes through earlier outages.
+        if (located.stream().anyMatch(disk -> disk.health().shardsAvailable() && down.contains(disk.id()))) {
+            isRecounting |= tally.removeDegraded(ChunkLevels::isLost);
+        }
+        return new ChunkCountsResponse(tally.counts(), isRecounting || awaitsRelease);
     }
 
     /**

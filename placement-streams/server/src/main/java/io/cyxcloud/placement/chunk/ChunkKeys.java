@@ -25,6 +25,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'c'  stream(16) index(4)                        chunk
  * 'd'  disk                                       sums of its stored shards, and of those to replace
  * 'e'  owned(1) stream(16) index(4)               index of erased chunks; no value
+ * 'e'  0x02 stream(16) index(4)                   time of a deletion that preceded the release
  * 'f'  partition(4)                               watermark of an object partition
  * 'g'                                             down and draining disks
  * 'h'  escaped-disk stream(16)                    index of streams with a current, former or
@@ -67,6 +68,10 @@ final class ChunkKeys {
 
     static Bytes erased(boolean wasOwned, ChunkId chunk) {
         return erased(wasOwned).uuid(chunk.stream().value()).number(chunk.index(), 4).key();
+    }
+
+    static Bytes earlyDeletion(ChunkId chunk) {
+        return new KeyBuilder('e').number(2, 1).uuid(chunk.stream().value()).number(chunk.index(), 4).key();
     }
 
     static ChunkId erasedChunk(Bytes row) {

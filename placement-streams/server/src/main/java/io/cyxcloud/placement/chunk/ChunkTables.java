@@ -1,5 +1,8 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.ShardId;
+import java.nio.ByteBuffer;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -132,7 +135,24 @@ final class ChunkTables implements ChunkState {
             rows.drop(ChunkKeys.erased(true, chunk));
             rows.drop(ChunkKeys.erased(false, chunk));
         }
+        if (after.released() && !before.released() && earlyDeletionMs(chunk) > 0) {
+            rows.drop(ChunkKeys.earlyDeletion(chunk));
+        }
         onWrite.accept(chunk, after);
+    }
+
+    /** Notes the deletion of a shard's last copy, unless its chunk is released already. */
+    void noteDeletion(ShardId shard, ChunkRow after, long atMs) {
+        if (!after.released()
+                && after.holders().stream().noneMatch(copy -> copy.index() == shard.index() && copy.state() == ShardState.STORED)) {
+            rows.putBytes(ChunkKeys.earlyDeletion(shard.chunk()), ByteBuffer.allocate(Long.BYTES).putLong(Math.max(1, atMs)).array());
+        }
+    }
+
+    /** Returns the broker's time of the last {@link #noteDeletion}, Unix ms; 0 without one. */
+    long earlyDeletionMs(ChunkId chunk) {
+        byte[] row = rows.findBytes(ChunkKeys.earlyDeletion(chunk));
+        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
     }
 
     private boolean isOwned(ChunkId chunk) {

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.chunk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
@@ -30,6 +31,8 @@ public record CountingScan(Rows rows, ChunkStatus status) {
         ChunkTally tally = new ChunkTally();
         Map<DiskId, Long> dependent = new HashMap<>();
         Map<DiskId, Long> checksums = new HashMap<>();
+        long logMs = new ObjectWatermarks(tables, status.limits()).timeMs();
+        List<ChunkId> undecided = new ArrayList<>();
         rows.scan(
                 StoreKeys.table('c'),
                 StoreKeys.table('d'),
@@ -41,10 +44,8 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                             || !status.isGarbage(chunk.stream(), stream)
                             || row.holders().stream()
                                     .noneMatch(one -> one.state() == ShardState.GONE)) {
-                        tally.add(
-                                row,
-                                levels.of(chunk, row, unavailable, status.isNeeded(chunk, stream)),
-                                1);
+                        long level = levels.of(chunk, row, unavailable, status.isNeeded(chunk, stream));
+ if (ChunkLevels.isErased(level) && tables.earlyDeletionMs(chunk) > logMs) { undecided.add(chunk); } else { tally.add(row, level, 1); }
                     }
                     for (DiskId disk : unavailable.draining()) {
                         long count =
@@ -66,7 +67,7 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                         .isEqualTo(sum));
         assertThat(status.counts(List.of(), Long.MAX_VALUE))
                 .as(hint)
-                .isEqualTo(new ChunkCountsResponse(tally.counts(), false));
+                .isEqualTo(new ChunkCountsResponse(tally.counts(), !undecided.isEmpty()));
         if (tables.scans().isEmpty()) {
             dependent.forEach((disk, count) ->
                     assertThat(tables.counters().shardsToReplace(disk).count())

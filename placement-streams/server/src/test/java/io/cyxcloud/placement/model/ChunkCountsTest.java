@@ -3,6 +3,7 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
@@ -133,7 +134,7 @@ class ChunkCountsTest {
         PackFixture at = new PackFixture(directory);
         for (int i = 0; i < 2_100; i++) {
             StreamId stream = acknowledged(at, 6).streams().getFirst().stream();
-            erase(at, stream);
+            deleteShards(at, stream);
             at.placements.append(new StreamAbandoned(stream, at.nowMs), at.nowMs);
         }
         lose(at, "lost");
@@ -149,10 +150,41 @@ class ChunkCountsTest {
     }
 
     @Test
+    void aDeletionIsNoLossUntilTheWatermarksHaveReachedIt(@TempDir Path directory) {
+        PackFixture at = new PackFixture(directory);
+        lose(at, "lost");
+        for (String key : List.of("purged", "deleted in error")) {
+            Streamed body = acknowledged(at, 6);
+            at.put(key, body, 0);
+            deleteShards(at, body.streams().getFirst().stream());
+        }
+        at.sweep();
+        at.chunks.restart();
+        assertThat(lostCount(at)).isOne();
+        assertThat(counts(at).recounting()).isTrue();
+
+        at.purge("purged");
+        at.advance(20);
+        assertCounts(at, 3, 2);
+        assertThat(at.chunks.rows("e")).as("two erased chunks and one deletion").hasSize(3);
+    }
+
+    @Test
+    void anOutageThatHasEndedInTheCallersMapIsNoLoss(@TempDir Path directory) {
+        PackFixture at = filled(directory, 1);
+        at.streams.append(new DisksDown(1, StreamWrites.DISKS, at.nowMs, List.of(), List.of()), at.nowMs);
+        at.sweep();
+        assertThat(lostCount(at)).isOne();
+
+        var disks = StreamWrites.DISKS.stream().map(disk -> inRack(disk, "r")).toList();
+        assertThat(at.counts.chunks(1, disks)).isEqualTo(new ChunkCountsResponse(List.of(), true));
+    }
+
+    @Test
     void aPostponedOrphanBehindManyDueStreamsIsNoLoss(@TempDir Path directory) {
         PackFixture at = new PackFixture(directory);
         StreamId orphan = acknowledged(at, 6).streams().getFirst().stream();
-        erase(at, orphan);
+        deleteShards(at, orphan);
         at.advance(59);
         at.nowMs += 5 * PackFixture.MINUTE_MS;
         for (int i = 0; i < 2_000; i++) {
@@ -395,9 +427,15 @@ class ChunkCountsTest {
         var chunk = new ChunkId(stream, 0);
         for (int index = 0; index < shardCount; index++) {
             at.shardEvents.append(
-                    new ShardDeleted(
-                            new ShardId(chunk, index), StreamWrites.DISKS.get(index), at.nowMs),
+                    new ShardMissing(new ShardId(chunk, index), StreamWrites.DISKS.get(index), "r", at.nowMs),
                     at.nowMs);
+        }
+    }
+
+    private static void deleteShards(PackFixture at, StreamId stream) {
+        for (int index = 0; index < 3; index++) {
+            var shard = new ShardId(new ChunkId(stream, 0), index);
+            at.shardEvents.append(new ShardDeleted(shard, StreamWrites.DISKS.get(index), at.nowMs), at.nowMs);
         }
     }
 

@@ -76,6 +76,11 @@ public final class ChunkLevels {
         return (level & ERASED) != 0;
     }
 
+    /** Returns whether the chunks of a level are unreadable, and not being written. */
+    public static boolean isLost(long level) {
+        return level != NONE && (level & SETTLING) == 0 && field(level, 2) == 0;
+    }
+
     /** Returns whether a disk has deleted or lost a copy. */
     public static boolean hasGoneCopy(ChunkRow row) {
         return row.holders().stream().anyMatch(copy -> copy.state() == ShardState.GONE);
@@ -84,8 +89,7 @@ public final class ChunkLevels {
     /** Returns a chunk's level, which keeps unreadable backup files apart from users' data. */
     public long of(ChunkId chunk, ChunkRow row, UnavailableDisks unavailable, boolean isCommitted) {
         long level = of(row, unavailable, isCommitted);
-        boolean isLost = level != NONE && (level & SETTLING) == 0 && field(level, 2) == 0;
-        return isLost && SystemBucket.owns(chunk.stream()) ? level | LOST_BACKUP : level;
+        return isLost(level) && SystemBucket.owns(chunk.stream()) ? level | LOST_BACKUP : level;
     }
 
     /** Returns a row's level. If it is awaited, its unacknowledged shards count as missing. */
