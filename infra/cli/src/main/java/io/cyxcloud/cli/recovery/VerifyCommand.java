@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.recovery;
 
+import io.cyxcloud.backup.format.Checkpoints;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
@@ -63,7 +64,7 @@ public final class VerifyCommand implements Callable<Integer> {
             try (Audit audit =
                     new Audit(metadata, disks, context.cluster()::map, deep, report::progress)) {
                 Audit.Result result =
-                        bucket == null ? audit.all() : audit.of(row(metadata, bucket));
+                        bucket == null ? audit.all(Checkpoints.currentLog(context.kafka())) : audit.of(row(metadata, bucket));
                 report.printResult(result);
                 return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;
             }

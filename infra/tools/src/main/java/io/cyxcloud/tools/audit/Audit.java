@@ -1,5 +1,7 @@
 package io.cyxcloud.tools.audit;
 
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.files.FileStreamIds;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskInfo;
@@ -86,8 +88,14 @@ public final class Audit implements AutoCloseable {
         this.progress = progress;
     }
 
-    /** Audits all buckets and all disk inventories. */
-    public Result all() throws InterruptedException {
+    /**
+     * Audits all buckets and all disk inventories, except the backups of replaced logs. A restored
+     * log names files that the lost log had deleted, which could crowd out all other findings.
+     *
+     * @param log the current log
+     */
+    public Result all(LogId log) throws InterruptedException {
+        findings.ignore(FileStreamIds.replacedBy(log));
         Stream<BucketRow> buckets =
                 metadata.bucketPages(new FindBuckets("", "", null, BUCKETS_PER_PAGE))
                         .flatMap(List::stream)

@@ -1,5 +1,8 @@
 package io.cyxcloud.tools.audit;
 
+import io.cyxcloud.events.value.ChunkId;
+import java.util.function.Predicate;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.tools.audit.core.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +15,7 @@ final class Findings {
 
     private final Map<Record, Finding> found = new LinkedHashMap<>();
     private final Function<Finding, Record> identity;
+    private Predicate<StreamId> ignored = _ -> false;
     private boolean stopped;
 
     private Findings(Function<Finding, Record> identity) {
@@ -34,7 +38,16 @@ final class Findings {
         return new Findings(Finding::subject);
     }
 
+    /** Drops all later findings about some streams. */
+    synchronized void ignore(Predicate<StreamId> streams) {
+        ignored = streams;
+    }
+
     synchronized void add(Finding finding) {
+        ChunkId chunk = finding.chunk();
+        if (chunk != null && ignored.test(chunk.stream())) {
+            return;
+        }
         Record key = identity.apply(finding);
         if (found.size() < COUNT_MAX || found.containsKey(key)) {
             found.merge(key, finding, (old, more) -> old.use() == null ? more : old);

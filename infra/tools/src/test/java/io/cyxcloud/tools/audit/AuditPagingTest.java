@@ -2,6 +2,14 @@ package io.cyxcloud.tools.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.MemoryDisks;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.files.FileStreamIds;
+import java.nio.file.Path;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.ingest.keys.KeyRing;
+import org.junit.jupiter.api.io.TempDir;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.BucketId;
@@ -67,7 +75,7 @@ class AuditPagingTest {
         }
         assertThat(
                         new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {})
-                                .all()
+                                .all(new LogId(0, "a"))
                                 .complete())
                 .isTrue();
         assertThat(listed)
@@ -86,10 +94,30 @@ class AuditPagingTest {
                     new PackMember(new StreamId(new UUID(0, i)), SystemBucket.ID, "k", version));
         }
         try (Audit audit = new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {})) {
-            Audit.Result result = audit.all();
+            Audit.Result result = audit.all(new LogId(0, "a"));
 
             assertThat(result.findings()).isEmpty();
             assertThat(result.chunks()).isEqualTo(members.size());
+        }
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // the chunks name no disks
+    void onlyTheBackupsOfReplacedLogsMayBeGone(@TempDir Path directory) throws Exception {
+        KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
+        var version = new ExactVersion(0, new VersionId(new UUID(0, 0)));
+        for (String name : List.of("logs/000000-a/x", "logs/000001-b/x", "archive/t/0/x")) {
+            StreamId stream = new MemoryDisks().write(keys, name, StorageClass.COMPACT, new byte[1]);
+            members.add(new PackMember(stream, SystemBucket.ID, name, version));
+        }
+        assertThat(members.stream().map(PackMember::pack))
+                .noneMatch(FileStreamIds.replacedBy(new LogId(0, "b")))
+                .filteredOn(FileStreamIds.replacedBy(new LogId(1, "b")))
+                .containsExactly(members.getFirst().pack());
+
+        members.subList(1, 3).clear();
+        try (Audit audit = new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {})) {
+            assertThat(audit.all(new LogId(1, "b")).findings()).isEmpty();
         }
     }
 
@@ -114,7 +142,7 @@ class AuditPagingTest {
                         isFirst ? List.of() : members,
                         new VersionPage(List.of(), List.of(), isFirst, "k", null));
             }
-            case "chunks" ->
+            case "chunks" -> SystemBucket.owns((StreamId) arguments[0]) ? List.of() :
                     List.of(
                             new ChunkLocation(
                                     new ChunkId((StreamId) arguments[0], 0),

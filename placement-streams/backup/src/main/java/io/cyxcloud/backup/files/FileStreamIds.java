@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.files;
 
+import io.cyxcloud.backup.format.core.LogId;
+import java.util.function.Predicate;
 import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
@@ -26,7 +28,7 @@ import java.util.UUID;
  * label has the name. The random bits separate writes of one name. k and m are the scheme of
  * STANDARD; if k is 0, m is the position of another class in {@link #CLASSES}.
  */
-final class FileStreamIds {
+public final class FileStreamIds {
     /** The classes of system files, most durable first. A class's position is stored in ids. */
     static final List<StorageClass> CLASSES =
             List.of(StorageClass.GEO, StorageClass.STANDARD, StorageClass.COMPACT);
@@ -84,6 +86,12 @@ final class FileStreamIds {
     /** Returns {@link #directory(String)} of the name that the stream was written for. */
     static long directory(StreamId stream) {
         return stream.value().getMostSignificantBits() >>> 16;
+    }
+
+    /** Selects the checkpoints and steps of the logs that a recovery has replaced by this one. */
+    public static Predicate<StreamId> replacedBy(LogId log) {
+        long own = directory("logs/" + log + "/");
+        return stream -> log.generation() > 0 && SystemBucket.owns(stream) && directory(stream) >>> 16 == own >>> 16 && directory(stream) != own;
     }
 
     /** Returns the range with all writes of a name. */

@@ -119,7 +119,8 @@ public final class Checkpoints implements CheckpointSource {
         return images;
     }
 
-    private static LogId currentLog(KafkaAccess kafka) throws IOException {
+    /** Returns the id of the log on the brokers, whether or not it is intact. */
+    public static LogId currentLog(KafkaAccess kafka) throws IOException {
         try {
             Admin admin = Admin.create(kafka.withShortTimeout().with(Map.of()));
             try {
