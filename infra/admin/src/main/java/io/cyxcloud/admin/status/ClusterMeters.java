@@ -166,7 +166,7 @@ public final class ClusterMeters {
         if (level.settling()) {
             return "settling";
         }
-        return level.lossesSurvived() > 0 || level.coding().equals(ChunkCoding.LOST_BACKUP)
+        return level.lossesSurvived() > 0 || level.lostBackup()
                 ? "degraded"
                 : level.lossesSurvived() == 0 ? "critical" : "lost";
     }

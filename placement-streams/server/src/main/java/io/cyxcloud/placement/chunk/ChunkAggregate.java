@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -60,6 +61,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     private final FoldContext context;
     private final List<Input<?, Void>> inputs;
     private final ChunkTables tables;
+    private final DueCounter dueStreams;
     private final PackTables packs;
     private final CopyTables copies;
     private final ObjectWatermarks watermarks;
@@ -102,6 +104,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                                         Topics.STREAM_EVENTS, limits::chunkPartitionCount),
                                 (event, _) -> change(() -> fold(event), List::of)));
         this.tables = new ChunkTables(context.rows(), this::chunkWritten);
+        this.dueStreams = context.rows().countDue(ChunkKeys.dueBefore(0));
         this.watermarks = new ObjectWatermarks(tables, limits.garbage());
         this.references = new ReceivedReferences(context.rows(), context.evidence());
         this.disks = new DiskScanner(tables, scannedChunksPerStepMax);
@@ -148,7 +151,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
 
     @Override
     public long dueCount() {
-        return tables.dueCounter().count();
+        return dueStreams.count();
     }
 
     @Override
@@ -259,7 +262,7 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
                     change(() -> GarbageSweep.step(tables, decider, outputs), outputs::toList));
             context.apply(change(() -> copies.expire(decider.logMs()), List::of));
         }
-        tables.dueCounter().advance(ChunkKeys.dueBefore(Math.max(0, decider.logMs()) + 1));
+        dueStreams.advance(ChunkKeys.dueBefore(Math.max(0, decider.logMs()) + 1));
         return hasSweepWork();
     }
 

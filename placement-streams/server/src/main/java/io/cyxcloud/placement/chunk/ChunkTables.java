@@ -56,7 +56,6 @@ final class ChunkTables implements ChunkState {
     private ChunkLevels levels = new ChunkLevels(List.of());
     private UnavailableDisks unavailable = UnavailableDisks.NONE;
 
-    private final DueCounter dueCounter;
     private long droppedCount;
 
     /** Opens the tables for reading. */
@@ -66,7 +65,6 @@ final class ChunkTables implements ChunkState {
 
     ChunkTables(Rows rows, BiConsumer<ChunkId, ChunkRow> onWrite) {
         this.rows = rows;
-        this.dueCounter = new DueCounter(rows, ChunkKeys.dueBefore(0));
         this.onWrite = onWrite;
     }
 
@@ -205,14 +203,10 @@ final class ChunkTables implements ChunkState {
         long dueAfter = after == null ? 0 : after.dueMs();
         if (dueBefore != dueAfter) {
             if (dueBefore > 0) {
-                Bytes key = ChunkKeys.due(dueBefore, stream);
-                rows.drop(key);
-                dueCounter.onChanged(key, -1);
+                rows.drop(ChunkKeys.due(dueBefore, stream));
             }
             if (dueAfter > 0) {
-                Bytes key = ChunkKeys.due(dueAfter, stream);
-                rows.mark(key);
-                dueCounter.onChanged(key, 1);
+                rows.mark(ChunkKeys.due(dueAfter, stream));
             }
         }
         List<DiskId> disksBefore = before == null ? List.of() : before.disks();
@@ -284,10 +278,6 @@ final class ChunkTables implements ChunkState {
     /** Returns how many rows, such as the members of packs, were dropped with their streams. */
     long droppedCount() {
         return droppedCount;
-    }
-
-    DueCounter dueCounter() {
-        return dueCounter;
     }
 
     /**

@@ -20,7 +20,7 @@ public final class DueCounter {
     /** The entries before this key are counted. */
     private Bytes next;
 
-    public DueCounter(Rows rows, Bytes first) {
+    DueCounter(Rows rows, Bytes first) {
         this.rows = rows;
         this.first = first;
         this.next = first;
@@ -30,11 +30,9 @@ public final class DueCounter {
         return count.get();
     }
 
-    /** Notes that an entry was added (1) or dropped (-1). */
-    public void onChanged(Bytes key, int change) {
-        if (hasPassed(key)) {
-            count.addAndGet(change);
-        }
+    /** Notes that an entry which it {@link #hasPassed} was added (1) or dropped (-1). */
+    void onChanged(int change) {
+        count.addAndGet(change);
     }
 
     boolean hasPassed(Bytes key) {

@@ -286,7 +286,7 @@ public final class Rows {
             active.onRowChanged(key, store.get(key), row);
         }
         if (dueCounter != null && dueCounter.hasPassed(key)) {
-            dueCounter.onChanged(key, (row == null ? 0 : 1) - (store.get(key) == null ? 0 : 1));
+            dueCounter.onChanged((row == null ? 0 : 1) - (store.get(key) == null ? 0 : 1));
         }
         store.put(key, row); // Unlike delete(), this does not read the row first.
         if (row != null) {

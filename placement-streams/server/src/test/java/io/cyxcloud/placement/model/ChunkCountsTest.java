@@ -265,7 +265,7 @@ class ChunkCountsTest {
                     .filter(one -> one.shardCount() < 6)
                     .map(one ->
                             one.isBackup() && one.shardCount() < 4
-                                    ? "0 of 1"
+                                    ? "backup"
                                     : one.shardCount() + " of 6")
                     .forEach(level -> expected.merge(level, 1L, Long::sum));
             ChunkCountsResponse response = counts(at);
@@ -273,7 +273,7 @@ class ChunkCountsTest {
             for (ChunkCount one : response.counts()) {
                 if (one.isDegraded()) {
                     counted.merge(
-                            one.availableCount() + " of " + one.shardCount(),
+                            one.lostBackup() ? "backup" : one.availableCount() + " of " + one.shardCount(),
                             one.chunkCount(),
                             Long::sum);
                 }

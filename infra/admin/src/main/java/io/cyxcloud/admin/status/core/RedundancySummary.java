@@ -36,15 +36,15 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean r
 
     /** Sums the counts of all partitions. */
     public static RedundancySummary of(List<ChunkCount> counts, long ageMs, boolean recounting) {
-        Map<ChunkCoding, List<ChunkCount>> byClass =
+        Map<ChunkCount, List<ChunkCount>> byClass =
                 new TreeMap<>(
-                        Comparator.comparing(ChunkCoding::storageClass)
-                                .thenComparing(ChunkCoding::toString));
+                        Comparator.comparing(ChunkCount::storageClass)
+                                .thenComparing(count -> count.coding().toString()));
         for (ChunkCount count : counts) {
-            add(byClass.computeIfAbsent(count.coding(), _ -> new ArrayList<>()), count);
+            add(byClass.computeIfAbsent(count, _ -> new ArrayList<>()), count);
         }
         List<ClassLevels> classes = new ArrayList<>();
-        byClass.forEach((coding, levels) -> {
+        byClass.forEach((first, levels) -> {
             levels.sort(
                     Comparator.comparingInt(ChunkCount::availableCount)
                             .reversed()
@@ -53,7 +53,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean r
                                     Comparator.comparingInt(ChunkCount::lossesSurvived)
                                             .reversed()));
             classes.add(
-                    new ClassLevels(coding.storageClass(), levels.getFirst().shardCount(), levels));
+                    new ClassLevels(first.storageClass(), first.shardCount(), levels));
         });
         return new RedundancySummary(classes, ageMs, recounting);
     }
@@ -85,7 +85,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean r
 
     /** Returns the number of unreadable chunks of the log's backup and archive. */
     public long lostBackupCount() {
-        return sum(count -> count.coding().equals(ChunkCoding.LOST_BACKUP));
+        return sum(ChunkCount::lostBackup);
     }
 
     public long chunkCount() {

@@ -95,7 +95,7 @@ public record Tolerance(List<Domains> domains, String statement) {
                                 .count();
         return chunks.all().stream()
                 .filter(level -> !level.settling())
-                .filter(level -> !level.coding().equals(ChunkCoding.LOST_BACKUP))
+                .filter(level -> !level.lostBackup())
                 .mapToInt(level -> Math.max(0, level.survived(kind) - doubtful))
                 .reduce(layout.dataSurvives(), Math::min);
     }

@@ -232,7 +232,7 @@ class StatusFoldsTest {
                                 State.DEGRADED, List.of("1 disk is slow or unreachable: n00")));
         assertThat(verdict(DiskHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
                 .isEqualTo(new HealthVerdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
-        var backup = new ChunkCount(ChunkCoding.LOST_BACKUP, 0, -1, false, 1, 1, List.of());
+        var backup = new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 1, List.of(), true);
         assertThat(verdict(DiskHealth.HEALTHY, 14, backup))
                 .isEqualTo(
                         new HealthVerdict(

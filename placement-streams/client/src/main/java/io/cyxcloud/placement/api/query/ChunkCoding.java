@@ -14,10 +14,6 @@ public record ChunkCoding(String storageClass, RedundancyScheme scheme, List<Str
     public static final ChunkCoding UNKNOWN =
             new ChunkCoding("UNKNOWN", new RedundancyScheme(1, 0, 1, 1), List.of());
 
-    /** Stands in for the coding of an unreadable chunk of the log's backup or archive. */
-    public static final ChunkCoding LOST_BACKUP =
-            new ChunkCoding("BACKUP", UNKNOWN.scheme(), List.of());
-
     public ChunkCoding {
         datacenters = List.copyOf(datacenters);
     }

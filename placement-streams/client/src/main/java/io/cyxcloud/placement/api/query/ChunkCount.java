@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param dataBytes total size of the chunks, excluding parity
  * @param domainsSurvived for each {@link FailureDomain} in order, how many may be lost with the
  *     shards where they are now; empty if none or unknown
+ * @param lostBackup whether they are unreadable files of the log's backup or archive
  */
 public record ChunkCount(
         ChunkCoding coding,
@@ -24,7 +25,8 @@ public record ChunkCount(
         boolean settling,
         long chunkCount,
         long dataBytes,
-        List<Integer> domainsSurvived) {
+        List<Integer> domainsSurvived,
+ boolean lostBackup) {
     public ChunkCount {
         domainsSurvived = List.copyOf(domainsSurvived);
         int shardCount = coding.scheme().totalShards();
@@ -35,6 +37,11 @@ public record ChunkCount(
                             + shardCount
                             + " shards");
         }
+    }
+
+    /** Creates a count that is not of {@link #lostBackup}. */
+    public ChunkCount(ChunkCoding coding, int availableCount, int lossesSurvived, boolean settling, long chunkCount, long dataBytes, List<Integer> domainsSurvived) {
+        this(coding, availableCount, lossesSurvived, settling, chunkCount, dataBytes, domainsSurvived, false);
     }
 
     /** Returns how many domains of a kind may be lost; 0 if that is unknown. */
@@ -57,7 +64,7 @@ public record ChunkCount(
                         ? domainsSurvived
                         : Stream.of(FailureDomain.values())
                                 .map(kind -> Math.min(survived(kind), other.survived(kind)))
-                                .toList());
+                                .toList(), lostBackup);
     }
 
     /** Returns whether shards are missing. */
@@ -65,9 +72,9 @@ public record ChunkCount(
         return !settling && availableCount < shardCount();
     }
 
-    /** Returns the name of the storage class. */
+    /** Returns the name under which the chunks are reported. */
     public String storageClass() {
-        return coding.storageClass();
+        return lostBackup ? "BACKUP" : coding.storageClass();
     }
 
     /** Returns the shards per chunk at full redundancy. */

@@ -120,10 +120,6 @@ public final class ChunkLevels {
 
     /** Describes the chunks of one coding and level. */
     static ChunkCount count(ChunkCoding coding, long level, long chunkCount, long dataBytes) {
-        if ((level & LOST_BACKUP) != 0) {
-            return new ChunkCount(
-                    ChunkCoding.LOST_BACKUP, 0, -1, false, chunkCount, dataBytes, List.of());
-        }
         List<Integer> survived =
                 level < pack(3, 1)
                         ? List.of()
@@ -136,8 +132,7 @@ public final class ChunkLevels {
                 field(level, 2) - 1,
                 (level & SETTLING) != 0,
                 chunkCount,
-                dataBytes,
-                survived);
+                dataBytes, survived, (level & LOST_BACKUP) != 0);
     }
 
     /** Counts one copy of each shard, because any others are about to be deleted. */
