@@ -205,7 +205,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                         return false;
                     }
                     RangeListing listing = diskFiles.listing(FileStreamIds.ofName(name));
-                    for (DiskFiles.Write other : diskFiles.writes(listing).complete()) {
+                    for (DiskFiles.Write other : diskFiles.writes(listing.rest()).complete()) {
                         Optional<byte[]> content = diskFiles.content(other.manifest());
                         if (other.name().equals(name)
                                 && content.isPresent()
@@ -351,7 +351,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private List<StreamShards> earlierWrites(String name) throws IOException {
         List<DiskInfo> responsive =
                 inventory.disks().stream().filter(disk -> disk.health().isResponsive()).toList();
-        return RangeListing.of(inventory, responsive, FileStreamIds.ofName(name)).streams();
+        return new RangeListing(inventory, responsive, FileStreamIds.ofName(name), Set.of()).rest();
     }
 
     private StorageClass writableClass() throws IOException {

@@ -114,6 +114,11 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
     }
 
     @Override
+    public void forEachName(String prefix, Consumer<String> sink) throws IOException {
+        files().forEachName(prefix, sink);
+    }
+
+    @Override
     public boolean create(String name, byte[] content) {
         throw new UnsupportedOperationException(this + " is read-only");
     }

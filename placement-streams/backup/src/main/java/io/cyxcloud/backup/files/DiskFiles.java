@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.files;
 
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.object.StreamLabel;
@@ -108,21 +110,31 @@ public final class DiskFiles implements BackupStore {
 
     /** Lists the files as if some streams did not exist. */
     List<String> list(String prefix, Set<StreamId> omitted) throws IOException {
+        Set<String> names = new TreeSet<>();
+        forEachName(prefix, omitted, names::add);
+        return List.copyOf(names);
+    }
+
+    @Override
+    public void forEachName(String prefix, Consumer<String> sink) throws IOException {
+        forEachName(prefix, Set.of(), sink);
+    }
+
+    private void forEachName(String prefix, Set<StreamId> omitted, Consumer<String> sink) throws IOException {
         RangeListing listing = listing(FileStreamIds.ofPrefix(prefix), omitted);
-        if (exhaustive) {
-            listing.requireCoverage();
-        } else {
-            listing.requireLikelyCoverage();
-        }
-        Writes writes = writes(listing);
-        // A stream that cannot have reached its write quorum is an unfinished write.
-        requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
-        return writes.complete().stream()
-                .map(Write::name)
-                .filter(name -> name.startsWith(prefix))
-                .distinct()
-                .sorted()
-                .toList();
+        List<StreamShards> batch;
+        do {
+            batch = listing.nextBatch();
+            if (exhaustive) {
+                listing.requireCoverage();
+            } else {
+                listing.requireLikelyCoverage();
+            }
+            Writes writes = writes(batch);
+            // A stream that cannot have reached its write quorum is an unfinished write.
+            requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
+            writes.complete().stream().map(Write::name).filter(name -> name.startsWith(prefix)).forEach(sink);
+        } while (!batch.isEmpty());
     }
 
     /**
@@ -131,12 +143,17 @@ public final class DiskFiles implements BackupStore {
      * files whose other shards are on missing disks.
      */
     public int unreadableCount(String prefix) throws IOException {
-        return writes(listing(FileStreamIds.ofPrefix(prefix))).unreadable().size();
+        RangeListing listing = listing(FileStreamIds.ofPrefix(prefix));
+        int count = 0;
+        for (var batch = listing.nextBatch(); !batch.isEmpty(); batch = listing.nextBatch()) {
+            count += writes(batch).unreadable().size();
+        }
+        return count;
     }
 
     /** Returns whether any disk that responds holds a shard of a file. Needs no key. */
     public boolean holdsFiles() throws IOException {
-        return !listing(FileStreamIds.ofPrefix("")).streams().isEmpty();
+        return !listing(FileStreamIds.ofPrefix("")).nextBatch().isEmpty();
     }
 
     @Override
@@ -159,7 +176,7 @@ public final class DiskFiles implements BackupStore {
     }
 
     RangeListing listing(ShardRange range, Set<StreamId> omitted) throws IOException {
-        return RangeListing.of(inventory, inventory.disks(), range, omitted);
+        return new RangeListing(inventory, inventory.disks(), range, omitted);
     }
 
     /**
@@ -169,7 +186,8 @@ public final class DiskFiles implements BackupStore {
      */
     Optional<byte[]> content(StreamManifest manifest) throws IOException {
         RangeListing listing = listing(ShardRange.ofChunks(manifest.stream(), 0, 1));
-        for (StreamShards shards : listing.streams()) {
+        List<StreamShards> listed = listing.rest();
+        for (StreamShards shards : listed) {
             Optional<byte[]> content = read(shards).content(manifest);
             if (content.isPresent()) {
                 return content;
@@ -179,16 +197,15 @@ public final class DiskFiles implements BackupStore {
         // The stream is known to exist, even if no disk has listed a shard of it.
         StorageClass storageClass = FileStreamIds.storageClass(manifest.stream()).orElseThrow();
         List<StreamShards> streams =
-                listing.streams().isEmpty()
+                listed.isEmpty()
                         ? List.of(new StreamShards(manifest.stream(), storageClass, List.of()))
-                        : listing.streams();
+                        : listed;
         requireNoneHidden(listing, streams, RedundancyScheme::readQuorum);
         return Optional.empty();
     }
 
     /** Reads the labels of a listing's streams. */
-    Writes writes(RangeListing listing) throws IOException {
-        List<StreamShards> streams = listing.streams();
+    Writes writes(List<StreamShards> streams) throws IOException {
         List<Write> complete = new ArrayList<>();
         List<StreamShards> unreadable = new ArrayList<>();
         ExecutorService readers =
@@ -223,7 +240,7 @@ public final class DiskFiles implements BackupStore {
 
     private List<byte[]> read(String name, int countMax) throws IOException {
         RangeListing listing = listing(FileStreamIds.ofName(name));
-        Writes writes = writes(listing);
+        Writes writes = writes(listing.rest());
         List<StreamShards> unreadable = new ArrayList<>(writes.unreadable());
         List<byte[]> found = new ArrayList<>();
         for (Write write : writes.complete()) {
@@ -240,7 +257,7 @@ public final class DiskFiles implements BackupStore {
         requireNoneHidden(listing, unreadable, RedundancyScheme::readQuorum);
         if (unreadable.stream().anyMatch(StreamShards::isDecodable)) {
             // Shards also disappear during a read when the file is being deleted.
-            if (listing(FileStreamIds.ofName(name)).streams().stream()
+            if (listing(FileStreamIds.ofName(name)).rest().stream()
                     .anyMatch(StreamShards::isDecodable)) {
                 throw FileRead.damaged(name);
             }
@@ -254,7 +271,7 @@ public final class DiskFiles implements BackupStore {
             List<StreamShards> unreadable,
             ToIntFunction<RedundancyScheme> quorum)
             throws IOException {
-        int hiddenMax = listing.unreachable().size();
+        int hiddenMax = listing.unreachableCount();
         for (StreamShards stream : unreadable) {
             RedundancyScheme scheme = stream.storageClass().scheme();
             int count = stream.distinctCount();

@@ -236,7 +236,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     private static ShardPage page(ShardEngine disk, ShardRange range) {
-        int countMax = ShardLimits.PAGE_SHARDS_MAX;
+        int countMax = ShardInventory.PAGE_SHARDS_MAX;
         List<ShardPage.Entry> found = new ArrayList<>();
         disk.forEachAfter(
                 range.after(),

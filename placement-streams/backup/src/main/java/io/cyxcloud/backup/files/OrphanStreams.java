@@ -42,6 +42,9 @@ final class OrphanStreams {
     private static final Duration RELEASE_POLL = Duration.ofMillis(100);
     private static final int RELEASE_POLLS_MAX = 300;
 
+    /** Later searches find the others. */
+    private static final int FRAGMENTS_MAX = 32_768;
+
     private final DiskFiles files;
     private final Metadata metadata;
     private final ShardClient client;
@@ -75,34 +78,37 @@ final class OrphanStreams {
      * Deletes the orphans, and returns the names of those that had one.
      *
      * @param prefix a top-level directory with its slash, or empty for all files
+     * @param obsolete must reject the name of a file that exists at the time of the call
      * @param committedStreams returns the streams of the files with the prefix; called before the
-     *     disks are listed, and again afterwards if they have other streams
+     *     disks are listed, and again afterwards if they have fragments
      */
     synchronized List<String> remove(
             String prefix, Predicate<String> obsolete, Supplier<Set<StreamId>> committedStreams)
             throws IOException {
         ShardRange range = FileStreamIds.ofPrefix(prefix);
         RangeListing all = files.listing(range, committedStreams.get());
-        Set<StreamId> committed = all.streams().isEmpty() ? Set.of() : committedStreams.get();
-        List<StreamShards> unknown =
-                all.streams().stream().filter(one -> !committed.contains(one.stream())).toList();
-        DiskFiles.Writes writes =
-                files.writes(
-                        new RangeListing(
-                                unknown, all.diskCount(), all.unreachable(), all.writeQuorum()));
         Set<String> names = new TreeSet<>();
-        List<StreamShards> orphans = new ArrayList<>();
-        for (DiskFiles.Write write : writes.complete()) {
-            if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
-                orphans.add(write.shards());
-                onDeleted(write.name());
-                names.add(write.name());
+        List<StreamShards> fragments = new ArrayList<>();
+        for (var batch = all.nextBatch(); !batch.isEmpty(); batch = all.nextBatch()) {
+            DiskFiles.Writes writes = files.writes(batch);
+            List<StreamShards> orphans = new ArrayList<>();
+            for (DiskFiles.Write write : writes.complete()) {
+                if (write.name().startsWith(prefix) && obsolete.test(write.name())) {
+                    orphans.add(write.shards());
+                    onDeleted(write.name());
+                    names.add(write.name());
+                }
+            }
+            delete(orphans);
+            if (fragments.size() < FRAGMENTS_MAX) {
+                fragments.addAll(writes.unreadable());
             }
         }
-        if (all.unreachable().isEmpty()) {
-            orphans.addAll(expiredFragments(range, writes.unreadable(), committed));
+        if (all.unreachableCount() == 0) {
+            Set<StreamId> committed = fragments.isEmpty() ? Set.of() : committedStreams.get();
+            fragments.removeIf(one -> committed.contains(one.stream()));
+            delete(expiredFragments(range, fragments, committed));
         }
-        delete(orphans);
         return List.copyOf(names);
     }
 

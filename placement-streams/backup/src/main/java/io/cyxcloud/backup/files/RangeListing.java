@@ -1,5 +1,8 @@
 package io.cyxcloud.backup.files;
 
+import java.util.LinkedHashMap;
+import java.util.PriorityQueue;
+import java.util.Deque;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
@@ -24,72 +27,88 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The system streams that the disks hold in a range of ids.
- *
- * @param diskCount the number of disks that were asked
- * @param unreachable the disks whose listing failed, each with the reason
- * @param writeQuorum the lowest write quorum of a file that is written to these disks now
+ * Merges the disks' listings of a range into system streams, in the order of their ids. It holds
+ * one page for each disk. The checks cover the streams that it has returned. Blocking and not
+ * thread-safe.
  */
-record RangeListing(
-        List<StreamShards> streams,
-        int diskCount,
-        Map<DiskId, String> unreachable,
-        int writeQuorum) {
-    /** About 250 MB of heap, or 350,000 files. */
-    private static final int SHARDS_MAX = 5_000_000;
+final class RangeListing {
+    static final int BATCH_STREAMS_MAX = 1_024;
 
-    private record Page(DiskInfo disk, CompletableFuture<ShardPage> response) {}
+    private final ShardInventory inventory;
+    private final ShardRange range;
+    private final Set<StreamId> omitted;
+    private final int diskCount;
+    private final Map<DiskId, String> unreachable = new TreeMap<>();
+    private final PriorityQueue<Page> pages =
+            new PriorityQueue<>(Comparator.comparing(Page::first, ShardRange.ORDER));
 
-    /** Lists a range on all the given disks concurrently. */
-    static RangeListing of(ShardInventory inventory, List<DiskInfo> disks, ShardRange range)
-            throws IOException {
-        return of(inventory, disks, range, Set.of());
+    /** The fewest disks that can hold a whole file, including files in earlier schemes. */
+    private int holdersMin;
+
+    private record Page(DiskInfo disk, Deque<ShardPage.Entry> rest, boolean more) {
+        ShardId first() {
+            return rest.element().id();
+        }
     }
 
-    /** Lists a range without some streams, which need no memory and do not count as shards. */
-    static RangeListing of(
-            ShardInventory inventory, List<DiskInfo> disks, ShardRange range, Set<StreamId> omitted)
-            throws IOException {
-        Map<StreamId, StreamShards> streams = new HashMap<>();
-        Map<DiskId, String> unreachable = new TreeMap<>();
-        ArrayDeque<Page> pages = new ArrayDeque<>();
-        disks.forEach(disk -> pages.add(new Page(disk, inventory.list(disk, range))));
-        long shardCount = 0;
-        while (!pages.isEmpty()) {
-            Page next = pages.remove();
-            DiskInfo disk = next.disk();
-            ShardPage page;
-            try {
-                page = next.response().get();
-            } catch (ExecutionException e) {
-                unreachable.put(
-                        disk.id(),
-                        String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-                continue;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while listing shards");
-            }
-            for (ShardPage.Entry entry : page.shards()) {
-                if (!omitted.contains(entry.id().chunk().stream())) {
-                    add(streams, disk, entry);
-                    shardCount++;
-                }
-            }
-            if (shardCount > SHARDS_MAX) {
-                throw new IOException(
-                        "the backup has more than %,d shards: reduce log.archiveRetention"
-                                .formatted(SHARDS_MAX));
-            }
-            if (page.more()) {
-                ShardRange rest = range.resumeAfter(page.shards().getLast().id());
-                pages.add(new Page(disk, inventory.list(disk, rest)));
+    /** Lists the first page of all the given disks concurrently. */
+    RangeListing(ShardInventory inventory, List<DiskInfo> disks, ShardRange range, Set<StreamId> omitted) throws IOException {
+        this.inventory = inventory;
+        this.range = range;
+        this.omitted = omitted;
+        this.diskCount = disks.size();
+        this.holdersMin = writeQuorum(disks);
+        var responses = disks.stream().map(disk -> inventory.list(disk, range)).toList();
+        for (int i = 0; i < diskCount; i++) {
+            await(disks.get(i), responses.get(i));
+        }
+    }
+
+    /** Returns the next streams, and none only at the end. */
+    List<StreamShards> nextBatch() throws IOException {
+        return next(BATCH_STREAMS_MAX);
+    }
+
+    /** Returns all remaining streams. Use it only for the writes of one name. */
+    List<StreamShards> rest() throws IOException {
+        return next(Integer.MAX_VALUE);
+    }
+
+    private List<StreamShards> next(int countMax) throws IOException {
+        Map<StreamId, StreamShards> streams = new LinkedHashMap<>();
+        while (!pages.isEmpty() && (streams.size() < countMax || streams.containsKey(pages.element().first().chunk().stream()))) {
+            Page page = pages.remove();
+            ShardPage.Entry entry = page.rest().remove();
+            add(streams, page.disk(), entry);
+            if (!page.rest().isEmpty()) {
+                pages.add(page);
+            } else if (page.more()) {
+                await(page.disk(), inventory.list(page.disk(), range.resumeAfter(entry.id())));
             }
         }
-        return new RangeListing(
-                List.copyOf(streams.values()), disks.size(), unreachable, writeQuorum(disks));
+        return List.copyOf(streams.values());
     }
 
+    private void await(DiskInfo disk, CompletableFuture<ShardPage> response) throws IOException {
+        try {
+            ShardPage page = response.get();
+            if (!page.shards().isEmpty()) {
+                pages.add(new Page(disk, new ArrayDeque<>(page.shards()), page.more()));
+            }
+        } catch (ExecutionException e) {
+            unreachable.put(disk.id(), String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while listing shards");
+        }
+    }
+
+    /** Returns the number of disks whose listing has failed. */
+    int unreachableCount() {
+        return unreachable.size();
+    }
+
+    /** Returns the lowest write quorum of a file that is written to these disks now. */
     private static int writeQuorum(List<DiskInfo> disks) {
         ClusterMap map =
                 new ClusterMap(
@@ -102,21 +121,15 @@ record RangeListing(
         return Math.min(quorum, StorageClass.COMPACT.scheme().writeQuorum());
     }
 
-    /** Returns the fewest disks that can hold a whole file, including files in earlier schemes. */
-    private int holdersMin() {
-        return streams.stream()
-                .mapToInt(stream -> stream.storageClass().scheme().writeQuorum())
-                .reduce(writeQuorum, Math::min);
-    }
-
-    private static void add(
+    private void add(
             Map<StreamId, StreamShards> streams, DiskInfo disk, ShardPage.Entry entry) {
         ShardId shard = entry.id();
         StreamId stream = shard.chunk().stream();
         StorageClass storageClass = FileStreamIds.storageClass(stream).orElse(null);
-        if (storageClass != null
+        if (storageClass != null && !omitted.contains(stream)
                 && shard.chunk().index() == 0
                 && shard.index() < storageClass.scheme().totalShards()) {
+            holdersMin = Math.min(holdersMin, storageClass.scheme().writeQuorum());
             streams.computeIfAbsent(
                             stream, _ -> new StreamShards(stream, storageClass, new ArrayList<>()))
                     .shards()
@@ -130,7 +143,7 @@ record RangeListing(
      */
     void requireCoverage() throws IOException {
         requireLikelyCoverage();
-        if (unreachable.size() >= holdersMin()) {
+        if (unreachable.size() >= holdersMin) {
             throw outage();
         }
     }
@@ -144,7 +157,7 @@ record RangeListing(
             throw new IOException("cannot read the log's backup: no disk is known yet");
         }
         int count = unreachable.size();
-        if (count == diskCount || (count >= holdersMin() && 2 * count >= diskCount)) {
+        if (count == diskCount || (count >= holdersMin && 2 * count >= diskCount)) {
             throw outage();
         }
     }

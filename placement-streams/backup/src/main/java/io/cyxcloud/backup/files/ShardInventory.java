@@ -14,6 +14,9 @@ import java.util.function.Supplier;
 
 /** Running or stopped disks, whose shards can be listed and read. Thread-safe. */
 interface ShardInventory {
+    /** About 200 KB of heap for each disk. */
+    int PAGE_SHARDS_MAX = 1_024;
+
     /** Returns the disks that may hold shards, whether or not they respond. */
     List<DiskInfo> disks();
 
@@ -34,7 +37,7 @@ interface ShardInventory {
 
             @Override
             public CompletableFuture<ShardPage> list(DiskInfo disk, ShardRange range) {
-                return client.list(disk.id(), disk.endpoint(), range, ShardLimits.PAGE_SHARDS_MAX);
+                return client.list(disk.id(), disk.endpoint(), range, PAGE_SHARDS_MAX);
             }
 
             @Override

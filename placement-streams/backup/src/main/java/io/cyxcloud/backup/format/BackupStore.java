@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.format;
 
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,11 @@ public interface BackupStore {
 
     /** Returns the names that start with a prefix, in ascending order. */
     List<String> list(String prefix) throws IOException;
+
+    /** Like {@link #list}, but need not hold all names. They come in any order, and may repeat. */
+    default void forEachName(String prefix, Consumer<String> sink) throws IOException {
+        list(prefix).forEach(sink);
+    }
 
     /** Deletes a file without keeping any history. Has no effect if it does not exist. */
     void delete(String name) throws IOException;

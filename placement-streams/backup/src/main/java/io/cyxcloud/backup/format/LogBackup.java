@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.format;
 
+import java.util.TreeSet;
+import java.util.Set;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.format.RowCursor.Change;
@@ -84,9 +86,9 @@ public final class LogBackup {
 
     /** Returns the logs that have files in a store, oldest generation first. */
     public static List<LogId> logs(BackupStore root) throws IOException {
-        return root.list(LOGS).stream()
-                .map(name -> name.split("/", 3)[1])
-                .distinct()
+        Set<String> directories = new TreeSet<>();
+        root.forEachName(LOGS, name -> directories.add(name.split("/", 3)[1]));
+        return directories.stream()
                 .flatMap(name -> LogId.parse(name).stream())
                 .toList();
     }

@@ -4,6 +4,8 @@ import static io.cyxcloud.events.value.StorageClass.STANDARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.ChunkId;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import ch.qos.logback.core.read.ListAppender;
@@ -207,16 +209,37 @@ final class DiskFilesTest {
             known.add(nodes.write(keys, "archive/t/0/" + i, STANDARD, content));
         }
         StreamId unknown = nodes.write(keys, "archive/t/0/other", STANDARD, content);
-        assertThat(files().listing(FileStreamIds.ofPrefix(""), known).streams())
+        assertThat(files().listing(FileStreamIds.ofPrefix(""), known).rest())
                 .extracting(StreamShards::stream)
                 .containsExactly(unknown);
+    }
+
+    @Test
+    void aListingReadsOneBatchAtATimeAndNoticesALateOutage() throws IOException {
+        int count = 2 * RangeListing.BATCH_STREAMS_MAX + 1;
+        for (int i = 0; i < count; i++) {
+            var chunk = new ChunkId(FileStreamIds.of("logs/a/" + i, STANDARD, i), 0);
+            for (int index = 0; index < 2; index++) {
+                nodes.shards(random.nextInt(14)).put(new ShardId(chunk, index), new byte[1]);
+            }
+        }
+        var _ = nodes.write(keys, "logs/b/x", STANDARD, content);
+        assertThat(files().unreadableCount("logs/")).isEqualTo(count);
+        assertThat(files().list("logs/")).containsExactly("logs/b/x");
+
+        RangeListing listing = files().listing(FileStreamIds.ofPrefix("logs/a/"));
+        assertThat(listing.nextBatch()).hasSize(RangeListing.BATCH_STREAMS_MAX).allMatch(one -> one.distinctCount() == 2);
+        listing.requireCoverage();
+        nodes.down.addAll(nodes.disks);
+        assertThat(listing.rest()).as("one page of each disk").hasSizeLessThanOrEqualTo(14 * 3);
+        assertThatThrownBy(listing::requireCoverage).isInstanceOf(IOException.class);
     }
 
     /** The search for orphans races with the disks' deletion of the files just removed. */
     @Test
     void aFileThatIsDeletedAfterItsListingCausesNoWarning() throws IOException {
         StreamId stream = nodes.write(keys, NAME, STANDARD, content);
-        var listed = files().listing(FileStreamIds.ofName(NAME));
+        var listed = files().listing(FileStreamIds.ofName(NAME)).rest();
         nodes.lose(stream, 14);
         var logger = (Logger) LoggerFactory.getLogger(ShardFailureReporter.class);
         var events = new ListAppender<ILoggingEvent>();
@@ -263,7 +286,7 @@ final class DiskFilesTest {
 
     private StreamManifest manifest() throws IOException {
         RangeListing listing = files().listing(FileStreamIds.ofName(NAME));
-        return files().writes(listing).complete().getFirst().manifest();
+        return files().writes(listing.rest()).complete().getFirst().manifest();
     }
 
     private byte[] bytes(int count) {
