@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.lang.reflect.InvocationHandler;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
@@ -31,6 +33,7 @@ final class ClusterFilesIT {
     private static final String LARGE = "files-test/a/large";
     private static final String RACED = "files-test/a/raced";
     private static final String ORPHAN = "files-test/a/orphan";
+    private static final String ARCHIVED = "archive/files-test/rewritten";
 
     @Test
     void storesRewritesAndPurgesFiles(TestCluster cluster) throws Exception {
@@ -53,13 +56,23 @@ final class ClusterFilesIT {
                 assertThat(loser.create(RACED, new byte[] {2})).isFalse();
             }
             assertThat(files.find(RACED)).hasValue(winner);
-            awaitOnlyWrite(onDisks, winner);
+            awaitOnlyWrite(onDisks, RACED, winner);
 
             WrappedKey key = files.key(RACED).orElseThrow();
             assertThat(files.rewrite(RACED)).isTrue();
             assertThat(files.key(RACED).orElseThrow()).isNotEqualTo(key);
             assertThat(files.find(RACED)).hasValue(winner);
-            awaitOnlyWrite(onDisks, winner);
+            awaitOnlyWrite(onDisks, RACED, winner);
+
+            // A recovery has lost a rewrite, and the file is not restored yet.
+            assertThat(files.create(ARCHIVED, winner)).isTrue();
+            var before = metadata.object(SystemBucket.ID, ARCHIVED);
+            assertThat(files.rewrite(ARCHIVED)).isTrue();
+            awaitOnlyWrite(onDisks, ARCHIVED, winner);
+            Metadata recovered = proxy((_, method, arguments) -> method.getName().equals("object") ? before : method.invoke(metadata, arguments));
+            try (ClusterFiles stale = ClusterFiles.open(config, context, recovered)) {
+                assertThat(stale.find(ARCHIVED)).hasValue(winner);
+            }
 
             // A writer dies before its commit.
             Metadata dying =
@@ -77,7 +90,7 @@ final class ClusterFilesIT {
             assertThat(files.removeOrphans("files-test/", _ -> true)).containsExactly(ORPHAN);
             assertThat(onDisks.list("files-test/")).containsExactly(LARGE, RACED);
 
-            List<String> names = List.of(LARGE, RACED, ORPHAN);
+            List<String> names = List.of(LARGE, RACED, ORPHAN, ARCHIVED);
             for (String name : names) {
                 files.delete(name);
                 assertThat(files.find(name)).isEmpty();
@@ -89,18 +102,14 @@ final class ClusterFilesIT {
         }
     }
 
-    private static void awaitOnlyWrite(DiskFiles onDisks, byte[] content) {
+    private static void awaitOnlyWrite(DiskFiles onDisks, String name, byte[] content) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(onDisks.findAll(RACED)).containsExactly(content));
+                .untilAsserted(() -> assertThat(onDisks.findAll(name)).containsExactly(content));
     }
 
     /** Returns metadata that runs an action before each command. */
     private static Metadata beforeCommit(Metadata metadata, Callable<?> action) {
-        return (Metadata)
-                Proxy.newProxyInstance(
-                        Metadata.class.getClassLoader(),
-                        new Class<?>[] {Metadata.class},
-                        (proxy, method, arguments) -> {
+        return proxy((proxy, method, arguments) -> {
                             if (method.getName().equals("execute")) {
                                 var _ = action.call();
                             }
@@ -108,5 +117,9 @@ final class ClusterFilesIT {
                                     ? proxy
                                     : method.invoke(metadata, arguments);
                         });
+    }
+
+    private static Metadata proxy(InvocationHandler handler) {
+        return (Metadata) Proxy.newProxyInstance(Metadata.class.getClassLoader(), new Class<?>[] {Metadata.class}, handler);
     }
 }

@@ -358,7 +358,8 @@ final class CheckpointCycle {
                 changed = true;
             }
         }
-        if (truncation.restoreRewritten(progress) && System.nanoTime() - nextExpireNs >= 0) {
+        truncation.restoreRewritten(progress);
+        if (System.nanoTime() - nextExpireNs >= 0) {
             // Scheduled first, so that a compaction that fails does not stop truncation.
             nextExpireNs =
                     System.nanoTime()

@@ -161,12 +161,10 @@ final class Truncation {
     /**
      * Restores the files that a lost log has rewrapped or re-encoded, once per term. This log knows
      * only their deleted streams.
-     *
-     * @return false if some may remain, which the archive's expiry would take for lost
      */
-    boolean restoreRewritten(Progress progress) throws InterruptedException {
+    void restoreRewritten(Progress progress) throws InterruptedException {
         if (log.generation() == 0 || hasRestored) {
-            return true;
+            return;
         }
         requireSameLog();
         try {
@@ -179,12 +177,8 @@ final class Truncation {
             }
             hasRestored = true;
         } catch (IOException e) {
-            LOG.atLevel(context.config().archiveRetention().isZero() ? Level.INFO : Level.WARN)
-                    .log(
-                            "The archive does not expire until the files that a lost log rewrote can be checked: {}",
-                            e.getMessage());
+            LOG.info("The files that a lost log rewrote cannot be restored yet: {}", e.getMessage());
         }
-        return hasRestored;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.files;
 
+import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
@@ -309,7 +310,10 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             }
             Optional<ObjectRow> again = row(name);
             if (again.isPresent() && again.get().id().equals(row.get().id())) {
-                throw FileRead.damaged(name);
+                // A lost log may have rewritten the file. The archive's names include a digest, so
+                // any write will do.
+                Optional<byte[]> other = name.startsWith(FileArchive.DIRECTORY) ? diskFiles.find(name) : Optional.empty();
+                return Optional.of(new Content(row.get(), other.orElseThrow(() -> FileRead.damaged(name))));
             }
             row = again;
         }

@@ -167,6 +167,17 @@ class ArchiveExpiryTest {
     }
 
     @Test
+    void aFileThatCannotBeReadNowIsNotTakenForLost() throws Exception {
+        append(SHARDS, 100, List.of(stored(0)));
+        store.isDown = true;
+        assertThatThrownBy(() -> expire(9_000)).hasMessage("down");
+
+        store.isDown = false;
+        assertThat(expire(9_000)).isOne();
+        assertThat(baseline(SHARDS)).containsExactly(0L);
+    }
+
+    @Test
     void theAccessLogRecordsOnlyTheTimeOfItsExpiredRequests() throws Exception {
         byte[] file = SegmentBuilder.encode(List.of());
         archive.add(FileArchive.directory(Topics.ACCESS_LOG.baseName(), 0), 0, 5, 9, 100, file);
@@ -278,6 +289,7 @@ class ArchiveExpiryTest {
     private static final class Files implements BackupStore {
         private final NavigableMap<String, byte[]> files = new TreeMap<>();
         private final Set<String> covered = new HashSet<>();
+        private boolean isDown;
         private int stepsLeft = Integer.MAX_VALUE;
 
         void cover() throws IOException {
@@ -286,7 +298,8 @@ class ArchiveExpiryTest {
         }
 
         @Override
-        public Optional<byte[]> find(String name) {
+        public Optional<byte[]> find(String name) throws IOException {
+ if (isDown) { throw new IOException("down"); }
             return Optional.ofNullable(files.get(name));
         }
 
