@@ -59,14 +59,19 @@ public final class OutageWait {
         }
     }
 
+    /** Ends an outage. */
+    public void onResponse() {
+        if (isDown) {
+            isDown = false;
+            notices.accept("the cluster responds again");
+        }
+    }
+
     /** Sends a query once, and returns empty during an outage. */
     public <R> Optional<R> attempt(Query<R> query) throws IOException, InterruptedException {
         try {
             R response = query.send();
-            if (isDown) {
-                isDown = false;
-                notices.accept("the cluster responds again");
-            }
+            onResponse();
             return Optional.of(response);
         } catch (RuntimeException e) {
             AdminException outage =

@@ -1,5 +1,7 @@
 package io.cyxcloud.admin.cluster;
 
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminCluster;
@@ -165,18 +167,20 @@ public final class ClusterRoutes {
                                 client.request(
                                         request.truncate(),
                                         timeout,
-                                        now ->
-                                                progress.print(
-                                                        now.activity().isEmpty()
-                                                                ? now.failure()
-                                                                : now.activity()),
+                                        now -> { outage.onResponse(); progress.print(now.activity().isEmpty() ? now.failure() : now.activity()); },
                                         () -> {
-                                            var _ = outage.attempt(client::status);
+                                            var _ = outage.attempt(() -> probe(cluster, client));
                                         });
                         return new Jobs.Outcome("checkpoint " + done.checkpointNumber(), log(done));
                     }
                 };
         return Jobs.of(cluster).start(caller, ClusterApi.CHECKPOINT, "Write a checkpoint", work);
+    }
+
+    /** Contacts the brokers, and then the checkpoint leader, which owns the bucket partition. */
+    private static BucketsResponse probe(AdminCluster cluster, CheckpointClient client) throws IOException, InterruptedException {
+        var _ = client.status();
+        return cluster.metadata().buckets(new FindBuckets("", "", null, 0));
     }
 
     private static ClusterApi.LogStatus log(CheckpointStatus status) {

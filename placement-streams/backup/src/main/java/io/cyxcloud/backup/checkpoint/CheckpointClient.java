@@ -1,5 +1,7 @@
 package io.cyxcloud.backup.checkpoint;
 
+import java.util.function.Supplier;
+import java.util.List;
 import io.cyxcloud.events.checkpoint.CheckpointEvent;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointRequested;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
@@ -28,7 +30,10 @@ import org.apache.kafka.common.TopicPartition;
 public final class CheckpointClient implements AutoCloseable {
     private static final byte[] KEY = RecordKeys.ofText("checkpoints");
 
-    /** Checks that the brokers respond, because a consumer waits for them silently. */
+    /** Five seconds. */
+    private static final int EMPTY_POLLS_PER_PROBE = 10;
+
+    /** Checks that the cluster responds, because a consumer waits for it silently. */
     public interface Probe {
         void run() throws IOException, InterruptedException;
     }
@@ -55,35 +60,41 @@ public final class CheckpointClient implements AutoCloseable {
      *
      * @param truncate whether to write two, and remove all records and backup files before them
      * @param progress receives each status until the request is complete
-     * @param probe runs whenever no status has arrived for half a second
+     * @param probe runs whenever no status has arrived for five seconds
      * @throws OperatorException after the timeout
      */
     public CheckpointStatus request(
             boolean truncate, Duration timeout, Consumer<CheckpointStatus> progress, Probe probe)
             throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
         long offset = submit(truncate);
-        String reason =
-                "no metadata instance has responded; check that one runs with log.checkpoints=true";
         try (LogReader reader = new LogReader(kafka, Map.of())) {
             reader.seek(Map.of(partition, offset));
-            while (System.nanoTime() - deadlineNs < 0) {
-                var batch = reader.nextBatch();
-                if (batch.isEmpty()) {
-                    probe.run();
+            return follow(
+                    () -> reader.nextBatch().records(partition).stream().flatMap(record -> status(record).stream()).toList(),
+                    offset, timeout, progress, probe);
+        }
+    }
+
+    /** Polls the statuses until one completes the request at an offset. */
+    static CheckpointStatus follow(Supplier<List<CheckpointStatus>> poll, long offset, Duration timeout, Consumer<CheckpointStatus> progress, Probe probe)
+            throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        String reason =
+                "no metadata instance has responded; check that one runs with log.checkpoints=true";
+        int emptyCount = 0;
+        while (System.nanoTime() - deadlineNs < 0) {
+            emptyCount++;
+            for (CheckpointStatus status : poll.get()) {
+                if (status.requestsDoneBefore() > offset) {
+                    return status;
                 }
-                for (ConsumerRecord<byte[], byte[]> record : batch) {
-                    CheckpointStatus status = status(record).orElse(null);
-                    if (status != null && status.requestsDoneBefore() > offset) {
-                        return status;
-                    } else if (status != null) {
-                        progress.accept(status);
-                        reason =
-                                status.failure().isEmpty()
-                                        ? "it is still in progress"
-                                        : status.failure();
-                    }
-                }
+                emptyCount = 0;
+                progress.accept(status);
+                reason = status.failure().isEmpty() ? "it is still in progress" : status.failure();
+            }
+            if (emptyCount == EMPTY_POLLS_PER_PROBE) {
+                emptyCount = 0;
+                probe.run();
             }
         }
         throw new OperatorException(
