@@ -1,7 +1,5 @@
 package io.cyxcloud.admin.cluster;
 
-import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
-import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminCluster;
@@ -24,6 +22,8 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.runtime.config.sections.RegionSection;
 import java.io.IOException;
 import java.time.Duration;
@@ -167,7 +167,13 @@ public final class ClusterRoutes {
                                 client.request(
                                         request.truncate(),
                                         timeout,
-                                        now -> { outage.onResponse(); progress.print(now.activity().isEmpty() ? now.failure() : now.activity()); },
+                                        now -> {
+                                            outage.onResponse();
+                                            progress.print(
+                                                    now.activity().isEmpty()
+                                                            ? now.failure()
+                                                            : now.activity());
+                                        },
                                         () -> {
                                             var _ = outage.attempt(() -> probe(cluster, client));
                                         });
@@ -178,7 +184,8 @@ public final class ClusterRoutes {
     }
 
     /** Contacts the brokers, and then the checkpoint leader, which owns the bucket partition. */
-    private static BucketsResponse probe(AdminCluster cluster, CheckpointClient client) throws IOException, InterruptedException {
+    private static BucketsResponse probe(AdminCluster cluster, CheckpointClient client)
+            throws IOException, InterruptedException {
         var _ = client.status();
         return cluster.metadata().buckets(new FindBuckets("", "", null, 0));
     }

@@ -64,7 +64,9 @@ public final class VerifyCommand implements Callable<Integer> {
             try (Audit audit =
                     new Audit(metadata, disks, context.cluster()::map, deep, report::progress)) {
                 Audit.Result result =
-                        bucket == null ? audit.all(Checkpoints.currentLog(context.kafka())) : audit.of(row(metadata, bucket));
+                        bucket == null
+                                ? audit.all(Checkpoints.currentLog(context.kafka()))
+                                : audit.of(row(metadata, bucket));
                 report.printResult(result);
                 return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;
             }

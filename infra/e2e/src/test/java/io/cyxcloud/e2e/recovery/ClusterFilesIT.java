@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.lang.reflect.InvocationHandler;
-import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -17,6 +16,7 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Arrays;
@@ -69,7 +69,11 @@ final class ClusterFilesIT {
             var before = metadata.object(SystemBucket.ID, ARCHIVED);
             assertThat(files.rewrite(ARCHIVED)).isTrue();
             awaitOnlyWrite(onDisks, ARCHIVED, winner);
-            Metadata recovered = proxy((_, method, arguments) -> method.getName().equals("object") ? before : method.invoke(metadata, arguments));
+            Metadata recovered =
+                    proxy((_, method, arguments) ->
+                            method.getName().equals("object")
+                                    ? before
+                                    : method.invoke(metadata, arguments));
             try (ClusterFiles stale = ClusterFiles.open(config, context, recovered)) {
                 assertThat(stale.find(ARCHIVED)).hasValue(winner);
             }
@@ -120,6 +124,8 @@ final class ClusterFilesIT {
     }
 
     private static Metadata proxy(InvocationHandler handler) {
-        return (Metadata) Proxy.newProxyInstance(Metadata.class.getClassLoader(), new Class<?>[] {Metadata.class}, handler);
+        return (Metadata)
+                Proxy.newProxyInstance(
+                        Metadata.class.getClassLoader(), new Class<?>[] {Metadata.class}, handler);
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.audit;
 
-import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.files.FileStreamIds;
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskInfo;

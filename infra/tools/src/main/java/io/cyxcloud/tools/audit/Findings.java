@@ -1,13 +1,13 @@
 package io.cyxcloud.tools.audit;
 
 import io.cyxcloud.events.value.ChunkId;
-import java.util.function.Predicate;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.tools.audit.core.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** A bounded, deduplicated set of audit findings. The audit stops when it is full. Thread-safe. */
 final class Findings {

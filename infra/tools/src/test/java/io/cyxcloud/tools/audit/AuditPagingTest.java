@@ -2,14 +2,9 @@ package io.cyxcloud.tools.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.FileStreamIds;
 import io.cyxcloud.backup.files.MemoryDisks;
 import io.cyxcloud.backup.format.core.LogId;
-import io.cyxcloud.backup.files.FileStreamIds;
-import java.nio.file.Path;
-import io.cyxcloud.ingest.keys.FileKeyProvider;
-import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.ingest.keys.KeyRing;
-import org.junit.jupiter.api.io.TempDir;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.value.BucketId;
@@ -17,10 +12,13 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
+import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
@@ -34,6 +32,7 @@ import io.cyxcloud.placement.api.row.BucketState;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -43,6 +42,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AuditPagingTest {
     private static final int BUCKET_COUNT = 10_500;
@@ -107,7 +107,8 @@ class AuditPagingTest {
         KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
         var version = new ExactVersion(0, new VersionId(new UUID(0, 0)));
         for (String name : List.of("logs/000000-a/x", "logs/000001-b/x", "archive/t/0/x")) {
-            StreamId stream = new MemoryDisks().write(keys, name, StorageClass.COMPACT, new byte[1]);
+            StreamId stream =
+                    new MemoryDisks().write(keys, name, StorageClass.COMPACT, new byte[1]);
             members.add(new PackMember(stream, SystemBucket.ID, name, version));
         }
         assertThat(members.stream().map(PackMember::pack))
@@ -142,16 +143,18 @@ class AuditPagingTest {
                         isFirst ? List.of() : members,
                         new VersionPage(List.of(), List.of(), isFirst, "k", null));
             }
-            case "chunks" -> SystemBucket.owns((StreamId) arguments[0]) ? List.of() :
-                    List.of(
-                            new ChunkLocation(
-                                    new ChunkId((StreamId) arguments[0], 0),
-                                    "STANDARD",
-                                    RedundancyScheme.RS_10_4,
-                                    10,
-                                    1,
-                                    List.of(),
-                                    new ChunkHealth(List.of(), 14)));
+            case "chunks" ->
+                    SystemBucket.owns((StreamId) arguments[0])
+                            ? List.of()
+                            : List.of(
+                                    new ChunkLocation(
+                                            new ChunkId((StreamId) arguments[0], 0),
+                                            "STANDARD",
+                                            RedundancyScheme.RS_10_4,
+                                            10,
+                                            1,
+                                            List.of(),
+                                            new ChunkHealth(List.of(), 14)));
             case "uploads" -> new UploadPage(List.of(), List.of(), false, "", null);
             default -> InvocationHandler.invokeDefault(proxy, method, arguments);
         };

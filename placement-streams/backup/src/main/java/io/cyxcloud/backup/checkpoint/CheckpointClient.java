@@ -1,7 +1,5 @@
 package io.cyxcloud.backup.checkpoint;
 
-import java.util.function.Supplier;
-import java.util.List;
 import io.cyxcloud.events.checkpoint.CheckpointEvent;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointRequested;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
@@ -18,11 +16,13 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -70,13 +70,24 @@ public final class CheckpointClient implements AutoCloseable {
         try (LogReader reader = new LogReader(kafka, Map.of())) {
             reader.seek(Map.of(partition, offset));
             return follow(
-                    () -> reader.nextBatch().records(partition).stream().flatMap(record -> status(record).stream()).toList(),
-                    offset, timeout, progress, probe);
+                    () ->
+                            reader.nextBatch().records(partition).stream()
+                                    .flatMap(record -> status(record).stream())
+                                    .toList(),
+                    offset,
+                    timeout,
+                    progress,
+                    probe);
         }
     }
 
     /** Polls the statuses until one completes the request at an offset. */
-    static CheckpointStatus follow(Supplier<List<CheckpointStatus>> poll, long offset, Duration timeout, Consumer<CheckpointStatus> progress, Probe probe)
+    static CheckpointStatus follow(
+            Supplier<List<CheckpointStatus>> poll,
+            long offset,
+            Duration timeout,
+            Consumer<CheckpointStatus> progress,
+            Probe probe)
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         String reason =

@@ -15,7 +15,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Removes the records and files that two verified checkpoints replace. Blocking; confined to the
@@ -177,7 +176,8 @@ final class Truncation {
             }
             hasRestored = true;
         } catch (IOException e) {
-            LOG.info("The files that a lost log rewrote cannot be restored yet: {}", e.getMessage());
+            LOG.info(
+                    "The files that a lost log rewrote cannot be restored yet: {}", e.getMessage());
         }
     }
 

@@ -312,8 +312,12 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             if (again.isPresent() && again.get().id().equals(row.get().id())) {
                 // A lost log may have rewritten the file. The archive's names include a digest, so
                 // any write will do.
-                Optional<byte[]> other = name.startsWith(FileArchive.DIRECTORY) ? diskFiles.find(name) : Optional.empty();
-                return Optional.of(new Content(row.get(), other.orElseThrow(() -> FileRead.damaged(name))));
+                Optional<byte[]> other =
+                        name.startsWith(FileArchive.DIRECTORY)
+                                ? diskFiles.find(name)
+                                : Optional.empty();
+                return Optional.of(
+                        new Content(row.get(), other.orElseThrow(() -> FileRead.damaged(name))));
             }
             row = again;
         }

@@ -1,7 +1,5 @@
 package io.cyxcloud.backup.files;
 
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.object.StreamLabel;
@@ -24,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -120,7 +120,8 @@ public final class DiskFiles implements BackupStore {
         forEachName(prefix, Set.of(), sink);
     }
 
-    private void forEachName(String prefix, Set<StreamId> omitted, Consumer<String> sink) throws IOException {
+    private void forEachName(String prefix, Set<StreamId> omitted, Consumer<String> sink)
+            throws IOException {
         RangeListing listing = listing(FileStreamIds.ofPrefix(prefix), omitted);
         List<StreamShards> batch;
         do {
@@ -133,7 +134,10 @@ public final class DiskFiles implements BackupStore {
             Writes writes = writes(batch);
             // A stream that cannot have reached its write quorum is an unfinished write.
             requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
-            writes.complete().stream().map(Write::name).filter(name -> name.startsWith(prefix)).forEach(sink);
+            writes.complete().stream()
+                    .map(Write::name)
+                    .filter(name -> name.startsWith(prefix))
+                    .forEach(sink);
         } while (!batch.isEmpty());
     }
 

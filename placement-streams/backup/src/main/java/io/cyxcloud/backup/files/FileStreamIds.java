@@ -1,7 +1,6 @@
 package io.cyxcloud.backup.files;
 
 import io.cyxcloud.backup.format.core.LogId;
-import java.util.function.Predicate;
 import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
@@ -13,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * Derives stream ids from file names, so that a file or a directory is one range of every disk's
@@ -91,7 +91,11 @@ public final class FileStreamIds {
     /** Selects the checkpoints and steps of the logs that a recovery has replaced by this one. */
     public static Predicate<StreamId> replacedBy(LogId log) {
         long own = directory("logs/" + log + "/");
-        return stream -> log.generation() > 0 && SystemBucket.owns(stream) && directory(stream) >>> 16 == own >>> 16 && directory(stream) != own;
+        return stream ->
+                log.generation() > 0
+                        && SystemBucket.owns(stream)
+                        && directory(stream) >>> 16 == own >>> 16
+                        && directory(stream) != own;
     }
 
     /** Returns the range with all writes of a name. */

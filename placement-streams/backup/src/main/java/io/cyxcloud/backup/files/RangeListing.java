@@ -1,8 +1,5 @@
 package io.cyxcloud.backup.files;
 
-import java.util.LinkedHashMap;
-import java.util.PriorityQueue;
-import java.util.Deque;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
@@ -17,10 +14,12 @@ import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +51,9 @@ final class RangeListing {
     }
 
     /** Lists the first page of all the given disks concurrently. */
-    RangeListing(ShardInventory inventory, List<DiskInfo> disks, ShardRange range, Set<StreamId> omitted) throws IOException {
+    RangeListing(
+            ShardInventory inventory, List<DiskInfo> disks, ShardRange range, Set<StreamId> omitted)
+            throws IOException {
         this.inventory = inventory;
         this.range = range;
         this.omitted = omitted;
@@ -76,7 +77,9 @@ final class RangeListing {
 
     private List<StreamShards> next(int countMax) throws IOException {
         Map<StreamId, StreamShards> streams = new LinkedHashMap<>();
-        while (!pages.isEmpty() && (streams.size() < countMax || streams.containsKey(pages.element().first().chunk().stream()))) {
+        while (!pages.isEmpty()
+                && (streams.size() < countMax
+                        || streams.containsKey(pages.element().first().chunk().stream()))) {
             Page page = pages.remove();
             ShardPage.Entry entry = page.rest().remove();
             add(streams, page.disk(), entry);
@@ -96,7 +99,9 @@ final class RangeListing {
                 pages.add(new Page(disk, new ArrayDeque<>(page.shards()), page.more()));
             }
         } catch (ExecutionException e) {
-            unreachable.put(disk.id(), String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+            unreachable.put(
+                    disk.id(),
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while listing shards");
@@ -121,12 +126,12 @@ final class RangeListing {
         return Math.min(quorum, StorageClass.COMPACT.scheme().writeQuorum());
     }
 
-    private void add(
-            Map<StreamId, StreamShards> streams, DiskInfo disk, ShardPage.Entry entry) {
+    private void add(Map<StreamId, StreamShards> streams, DiskInfo disk, ShardPage.Entry entry) {
         ShardId shard = entry.id();
         StreamId stream = shard.chunk().stream();
         StorageClass storageClass = FileStreamIds.storageClass(stream).orElse(null);
-        if (storageClass != null && !omitted.contains(stream)
+        if (storageClass != null
+                && !omitted.contains(stream)
                 && shard.chunk().index() == 0
                 && shard.index() < storageClass.scheme().totalShards()) {
             holdersMin = Math.min(holdersMin, storageClass.scheme().writeQuorum());

@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.shardstore.protocol.ShardLimits;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.cyxcloud.backup.format;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Storage for checkpoints, steps and archived events: named, write-once files. A name is a relative

@@ -1,7 +1,5 @@
 package io.cyxcloud.backup.format;
 
-import java.util.TreeSet;
-import java.util.Set;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.format.RowCursor.Change;
@@ -27,6 +25,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -88,9 +88,7 @@ public final class LogBackup {
     public static List<LogId> logs(BackupStore root) throws IOException {
         Set<String> directories = new TreeSet<>();
         root.forEachName(LOGS, name -> directories.add(name.split("/", 3)[1]));
-        return directories.stream()
-                .flatMap(name -> LogId.parse(name).stream())
-                .toList();
+        return directories.stream().flatMap(name -> LogId.parse(name).stream()).toList();
     }
 
     public LogId id() {

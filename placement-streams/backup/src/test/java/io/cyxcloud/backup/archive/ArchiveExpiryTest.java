@@ -299,7 +299,9 @@ class ArchiveExpiryTest {
 
         @Override
         public Optional<byte[]> find(String name) throws IOException {
- if (isDown) { throw new IOException("down"); }
+            if (isDown) {
+                throw new IOException("down");
+            }
             return Optional.ofNullable(files.get(name));
         }
 

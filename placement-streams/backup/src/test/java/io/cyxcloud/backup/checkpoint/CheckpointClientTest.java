@@ -2,14 +2,14 @@ package io.cyxcloud.backup.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
-import java.util.ArrayList;
+import io.cyxcloud.testkit.RecordCopy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import io.cyxcloud.testkit.RecordCopy;
-import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class CheckpointClientTest {
     @Test
@@ -19,7 +19,13 @@ class CheckpointClientTest {
         AtomicInteger polls = new AtomicInteger();
         List<Integer> probed = new ArrayList<>();
 
-        CheckpointStatus result = CheckpointClient.follow(() -> statuses.getOrDefault(polls.incrementAndGet(), List.of()), 0, Duration.ofDays(1), _ -> {}, () -> probed.add(polls.get()));
+        CheckpointStatus result =
+                CheckpointClient.follow(
+                        () -> statuses.getOrDefault(polls.incrementAndGet(), List.of()),
+                        0,
+                        Duration.ofDays(1),
+                        _ -> {},
+                        () -> probed.add(polls.get()));
 
         assertThat(result).isEqualTo(done);
         assertThat(probed).containsExactly(19, 29);

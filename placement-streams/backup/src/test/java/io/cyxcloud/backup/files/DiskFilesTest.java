@@ -4,16 +4,14 @@ import static io.cyxcloud.events.value.StorageClass.STANDARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.events.value.ChunkId;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import io.cyxcloud.ingest.shards.ShardFailureReporter;
-import ch.qos.logback.core.read.ListAppender;
-import org.slf4j.LoggerFactory;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
@@ -22,6 +20,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.keys.KeySet;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.engine.ShardEngine;
@@ -37,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 final class DiskFilesTest {
     private static final String NAME = "logs/a/steps/1.json";
@@ -228,7 +228,9 @@ final class DiskFilesTest {
         assertThat(files().list("logs/")).containsExactly("logs/b/x");
 
         RangeListing listing = files().listing(FileStreamIds.ofPrefix("logs/a/"));
-        assertThat(listing.nextBatch()).hasSize(RangeListing.BATCH_STREAMS_MAX).allMatch(one -> one.distinctCount() == 2);
+        assertThat(listing.nextBatch())
+                .hasSize(RangeListing.BATCH_STREAMS_MAX)
+                .allMatch(one -> one.distinctCount() == 2);
         listing.requireCoverage();
         nodes.down.addAll(nodes.disks);
         assertThat(listing.rest()).as("one page of each disk").hasSizeLessThanOrEqualTo(14 * 3);
@@ -294,6 +296,4 @@ final class DiskFilesTest {
         random.nextBytes(bytes);
         return bytes;
     }
-
-
 }

@@ -121,7 +121,7 @@ public final class MemoryDisks implements ShardInventory, ShardTransport, ChunkD
         List<ShardPage.Entry> all =
                 shards(disk).entrySet().stream()
                         .filter(shard -> range.contains(shard.getKey()))
-.limit(PAGE_SHARDS_MAX + 1)
+                        .limit(PAGE_SHARDS_MAX + 1)
                         .map(shard -> new ShardPage.Entry(shard.getKey(), stat(shard.getValue())))
                         .toList();
         int count = Math.min(PAGE_SHARDS_MAX, all.size());

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.chunk;
 
-import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -34,6 +33,7 @@ import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.InputRecord;
 import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.Output;
+import io.cyxcloud.placement.store.DueCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

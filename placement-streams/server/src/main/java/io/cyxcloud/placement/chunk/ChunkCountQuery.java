@@ -89,8 +89,17 @@ final class ChunkCountQuery {
         ChunkLevels levels = new ChunkLevels(members);
         var unavailable = new UnavailableDisks(down, status.unavailable().draining());
         // The cause of a deletion is certain to be folded only once all watermarks have reached it.
-        boolean awaitsRelease = outdated.entrySet().removeIf(one -> ChunkLevels.hasGoneCopy(one.getValue()) && tables.earlyDeletionMs(one.getKey()) > logMs
-            && ChunkLevels.isErased(level(levels, unavailable, one.getKey(), one.getValue())));
+        boolean awaitsRelease =
+                outdated.entrySet()
+                        .removeIf(one ->
+                                ChunkLevels.hasGoneCopy(one.getValue())
+                                        && tables.earlyDeletionMs(one.getKey()) > logMs
+                                        && ChunkLevels.isErased(
+                                                level(
+                                                        levels,
+                                                        unavailable,
+                                                        one.getKey(),
+                                                        one.getValue())));
         if (isRecounting && hasReturned) {
             var _ = tally.removeDegraded(_ -> true);
         } else if (mayHaveMoreGarbage || awaitsRelease) {
@@ -98,7 +107,8 @@ final class ChunkCountQuery {
         }
         outdated.forEach((chunk, row) -> tally.add(row, level(levels, unavailable, chunk, row), 1));
         // A replay passes through earlier outages.
-        if (located.stream().anyMatch(disk -> disk.health().shardsAvailable() && down.contains(disk.id()))) {
+        if (located.stream()
+                .anyMatch(disk -> disk.health().shardsAvailable() && down.contains(disk.id()))) {
             isRecounting |= tally.removeDegraded(ChunkLevels::isLost);
         }
         return new ChunkCountsResponse(tally.counts(), isRecounting || awaitsRelease);

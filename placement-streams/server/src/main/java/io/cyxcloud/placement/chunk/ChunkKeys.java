@@ -71,7 +71,11 @@ final class ChunkKeys {
     }
 
     static Bytes earlyDeletion(ChunkId chunk) {
-        return new KeyBuilder('e').number(2, 1).uuid(chunk.stream().value()).number(chunk.index(), 4).key();
+        return new KeyBuilder('e')
+                .number(2, 1)
+                .uuid(chunk.stream().value())
+                .number(chunk.index(), 4)
+                .key();
     }
 
     static ChunkId erasedChunk(Bytes row) {

@@ -1,12 +1,11 @@
 package io.cyxcloud.placement.chunk;
 
 import io.cyxcloud.events.chunk.ShardState;
-import io.cyxcloud.events.value.ShardId;
-import java.nio.ByteBuffer;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.api.query.CompactionReason;
 import io.cyxcloud.placement.chunk.core.ChunkDecision;
@@ -24,9 +23,9 @@ import io.cyxcloud.placement.row.ScanCursorRow;
 import io.cyxcloud.placement.row.StreamPhase;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.row.WatermarkRow;
-import io.cyxcloud.placement.store.DueCounter;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -142,8 +141,13 @@ final class ChunkTables implements ChunkState {
     /** Notes the deletion of a shard's last copy, unless its chunk is released already. */
     void noteDeletion(ShardId shard, ChunkRow after, long atMs) {
         if (!after.released()
-                && after.holders().stream().noneMatch(copy -> copy.index() == shard.index() && copy.state() == ShardState.STORED)) {
-            rows.putBytes(ChunkKeys.earlyDeletion(shard.chunk()), ByteBuffer.allocate(Long.BYTES).putLong(Math.max(1, atMs)).array());
+                && after.holders().stream()
+                        .noneMatch(copy ->
+                                copy.index() == shard.index()
+                                        && copy.state() == ShardState.STORED)) {
+            rows.putBytes(
+                    ChunkKeys.earlyDeletion(shard.chunk()),
+                    ByteBuffer.allocate(Long.BYTES).putLong(Math.max(1, atMs)).array());
         }
     }
 

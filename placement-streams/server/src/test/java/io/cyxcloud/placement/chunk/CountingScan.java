@@ -2,7 +2,6 @@ package io.cyxcloud.placement.chunk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import io.cyxcloud.events.chunk.ShardHolder;
 import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ChunkId;
@@ -17,6 +16,7 @@ import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.StreamRow;
 import io.cyxcloud.placement.store.Rows;
 import io.cyxcloud.placement.store.StoreKeys;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +44,13 @@ public record CountingScan(Rows rows, ChunkStatus status) {
                             || !status.isGarbage(chunk.stream(), stream)
                             || row.holders().stream()
                                     .noneMatch(one -> one.state() == ShardState.GONE)) {
-                        long level = levels.of(chunk, row, unavailable, status.isNeeded(chunk, stream));
- if (ChunkLevels.isErased(level) && tables.earlyDeletionMs(chunk) > logMs) { undecided.add(chunk); } else { tally.add(row, level, 1); }
+                        long level =
+                                levels.of(chunk, row, unavailable, status.isNeeded(chunk, stream));
+                        if (ChunkLevels.isErased(level) && tables.earlyDeletionMs(chunk) > logMs) {
+                            undecided.add(chunk);
+                        } else {
+                            tally.add(row, level, 1);
+                        }
                     }
                     for (DiskId disk : unavailable.draining()) {
                         long count =

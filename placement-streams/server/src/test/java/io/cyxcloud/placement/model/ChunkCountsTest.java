@@ -3,9 +3,9 @@ package io.cyxcloud.placement.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
+import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent.DisksDown;
@@ -172,7 +172,8 @@ class ChunkCountsTest {
     @Test
     void anOutageThatHasEndedInTheCallersMapIsNoLoss(@TempDir Path directory) {
         PackFixture at = filled(directory, 1);
-        at.streams.append(new DisksDown(1, StreamWrites.DISKS, at.nowMs, List.of(), List.of()), at.nowMs);
+        at.streams.append(
+                new DisksDown(1, StreamWrites.DISKS, at.nowMs, List.of(), List.of()), at.nowMs);
         at.sweep();
         assertThat(lostCount(at)).isOne();
 
@@ -273,7 +274,9 @@ class ChunkCountsTest {
             for (ChunkCount one : response.counts()) {
                 if (one.isDegraded()) {
                     counted.merge(
-                            one.lostBackup() ? "backup" : one.availableCount() + " of " + one.shardCount(),
+                            one.lostBackup()
+                                    ? "backup"
+                                    : one.availableCount() + " of " + one.shardCount(),
                             one.chunkCount(),
                             Long::sum);
                 }
@@ -427,7 +430,11 @@ class ChunkCountsTest {
         var chunk = new ChunkId(stream, 0);
         for (int index = 0; index < shardCount; index++) {
             at.shardEvents.append(
-                    new ShardMissing(new ShardId(chunk, index), StreamWrites.DISKS.get(index), "r", at.nowMs),
+                    new ShardMissing(
+                            new ShardId(chunk, index),
+                            StreamWrites.DISKS.get(index),
+                            "r",
+                            at.nowMs),
                     at.nowMs);
         }
     }
@@ -435,7 +442,8 @@ class ChunkCountsTest {
     private static void deleteShards(PackFixture at, StreamId stream) {
         for (int index = 0; index < 3; index++) {
             var shard = new ShardId(new ChunkId(stream, 0), index);
-            at.shardEvents.append(new ShardDeleted(shard, StreamWrites.DISKS.get(index), at.nowMs), at.nowMs);
+            at.shardEvents.append(
+                    new ShardDeleted(shard, StreamWrites.DISKS.get(index), at.nowMs), at.nowMs);
         }
     }
 

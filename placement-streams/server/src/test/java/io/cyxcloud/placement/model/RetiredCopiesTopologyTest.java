@@ -102,7 +102,7 @@ class RetiredCopiesTopologyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void deletionsBeforeTheReleaseCountAsLossUnlessTheStreamIsGarbage(boolean isGarbage)
+    void deletionsBeforeTheReleaseAreUndecidedUnlessTheStreamIsGarbage(boolean isGarbage)
             throws Exception {
         byte[] key = RecordKeys.ofStream(CHUNK.stream());
         topology.placeAndStore();
@@ -115,8 +115,9 @@ class RetiredCopiesTopologyTest {
         }
 
         assertThat(health().availableCount()).isZero();
-        assertThat(topology.served().chunk(0).counts(List.of(), Long.MAX_VALUE).counts())
-                .hasSize(isGarbage ? 0 : 1);
+        var counted = topology.served().chunk(0).counts(List.of(), Long.MAX_VALUE);
+        assertThat(counted.counts()).isEmpty();
+        assertThat(counted.recounting()).isEqualTo(!isGarbage);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.status.core;
 
-import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,8 +51,7 @@ public record RedundancySummary(List<ClassLevels> classes, long ageMs, boolean r
                             .thenComparing(
                                     Comparator.comparingInt(ChunkCount::lossesSurvived)
                                             .reversed()));
-            classes.add(
-                    new ClassLevels(first.storageClass(), first.shardCount(), levels));
+            classes.add(new ClassLevels(first.storageClass(), first.shardCount(), levels));
         });
         return new RedundancySummary(classes, ageMs, recounting);
     }

@@ -5,7 +5,6 @@ import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
 import io.cyxcloud.machine.core.DiskName;
-import io.cyxcloud.placement.api.query.ChunkCoding;
 import io.cyxcloud.placement.selection.core.Protection;
 import io.cyxcloud.placement.selection.core.Protection.Domains;
 import io.cyxcloud.placement.selection.core.StandardClass;

@@ -26,7 +26,7 @@ public record ChunkCount(
         long chunkCount,
         long dataBytes,
         List<Integer> domainsSurvived,
- boolean lostBackup) {
+        boolean lostBackup) {
     public ChunkCount {
         domainsSurvived = List.copyOf(domainsSurvived);
         int shardCount = coding.scheme().totalShards();
@@ -40,8 +40,23 @@ public record ChunkCount(
     }
 
     /** Creates a count that is not of {@link #lostBackup}. */
-    public ChunkCount(ChunkCoding coding, int availableCount, int lossesSurvived, boolean settling, long chunkCount, long dataBytes, List<Integer> domainsSurvived) {
-        this(coding, availableCount, lossesSurvived, settling, chunkCount, dataBytes, domainsSurvived, false);
+    public ChunkCount(
+            ChunkCoding coding,
+            int availableCount,
+            int lossesSurvived,
+            boolean settling,
+            long chunkCount,
+            long dataBytes,
+            List<Integer> domainsSurvived) {
+        this(
+                coding,
+                availableCount,
+                lossesSurvived,
+                settling,
+                chunkCount,
+                dataBytes,
+                domainsSurvived,
+                false);
     }
 
     /** Returns how many domains of a kind may be lost; 0 if that is unknown. */
@@ -64,7 +79,8 @@ public record ChunkCount(
                         ? domainsSurvived
                         : Stream.of(FailureDomain.values())
                                 .map(kind -> Math.min(survived(kind), other.survived(kind)))
-                                .toList(), lostBackup);
+                                .toList(),
+                lostBackup);
     }
 
     /** Returns whether shards are missing. */

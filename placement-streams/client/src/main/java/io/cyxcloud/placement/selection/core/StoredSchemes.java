@@ -36,7 +36,9 @@ public record StoredSchemes(List<Entry> entries) {
     public static StoredSchemes of(ClusterMap map, List<ChunkCount> counts) {
         Map<ChunkCoding, Long> bytes = new HashMap<>();
         for (ChunkCount count : counts) {
-            if (count.settling() ? count.availableCount() >= count.coding().scheme().writeQuorum() : !count.lostBackup()) {
+            if (count.settling()
+                    ? count.availableCount() >= count.coding().scheme().writeQuorum()
+                    : !count.lostBackup()) {
                 bytes.merge(count.coding(), count.dataBytes(), Long::sum);
             }
         }

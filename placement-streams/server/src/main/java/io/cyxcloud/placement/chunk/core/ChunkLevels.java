@@ -132,7 +132,9 @@ public final class ChunkLevels {
                 field(level, 2) - 1,
                 (level & SETTLING) != 0,
                 chunkCount,
-                dataBytes, survived, (level & LOST_BACKUP) != 0);
+                dataBytes,
+                survived,
+                (level & LOST_BACKUP) != 0);
     }
 
     /** Counts one copy of each shard, because any others are about to be deleted. */
