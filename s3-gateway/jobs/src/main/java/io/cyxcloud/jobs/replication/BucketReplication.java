@@ -59,7 +59,6 @@ final class BucketReplication implements JobWork {
     private final RawS3Client remote;
     private final RunLedger ledger;
     private final Share share;
-    private final int pageVersions;
     private final ReplicationJob.Worker worker;
     private final Semaphore slots;
     private final KeysInFlight keys = new KeysInFlight();
@@ -87,7 +86,6 @@ final class BucketReplication implements JobWork {
         ledger.limitRate(run.limit());
         this.share = share;
         this.worker = worker;
-        this.pageVersions = worker.pageVersions();
         this.slots = worker.slots().get(bucket.bucket());
         ReplicationJob.Clients clients = worker.connector().connect(parent);
         this.own = clients.own();
@@ -100,7 +98,7 @@ final class BucketReplication implements JobWork {
                 && !keys.hasOlderThan(DRAIN_MAX)
                 && (isComparisonBusy
                         || queues.stream().mapToLong(QueueReader::waitingCount).sum()
-                                >= pageVersions);
+                                >= worker.pageVersions());
     }
 
     boolean hasKeysInFlight() {
@@ -164,7 +162,7 @@ final class BucketReplication implements JobWork {
                                             metadata,
                                             bucket.bucket(),
                                             partition,
-                                            pageVersions / 10))
+                                            worker.pageVersions() / 10))
                             .toList();
         }
         scan = scan.forRules(rules);
@@ -264,7 +262,7 @@ final class BucketReplication implements JobWork {
         VersionPage page =
                 metadata.versions(
                         new VersionsQuery(
-                                bucket.bucket(), "", "", scan.after(), null, pageVersions));
+                                bucket.bucket(), "", "", scan.after(), null, worker.pageVersions()));
         // The next page starts after the last key, which may have more versions than are listed.
         List<String> due =
                 page.entries().stream()
@@ -277,7 +275,7 @@ final class BucketReplication implements JobWork {
                         .toList();
         ParallelKeys.forEach(due, key -> replicate(link, key, scope, 0, false));
         // Shares divide the copying, but not the listing.
-        isComparisonBusy = page.truncated() && due.size() > pageVersions / 10;
+        isComparisonBusy = page.truncated() && due.size() > worker.pageVersions() / 10;
         scan =
                 new Scan(
                         scan.rules(),
