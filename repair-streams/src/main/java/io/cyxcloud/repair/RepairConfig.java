@@ -55,6 +55,11 @@ public record RepairConfig(
                 dataPathFor(count));
     }
 
+    /** A pack is re-encoded whole, which takes the memory of up to four rebuilds. */
+    public int reencodingsInFlightMax() {
+        return Math.ceilDiv(repairsInFlightMax, 4);
+    }
+
     public static RepairConfig of(Path stateDir) {
         return of(
                 stateDir,

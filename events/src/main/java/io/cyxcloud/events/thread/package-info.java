@@ -1,4 +1,4 @@
-/** Threads that run until their owner closes. */
+/** Background threads, and bounded parallel work. */
 @NullMarked
 package io.cyxcloud.events.thread;
 

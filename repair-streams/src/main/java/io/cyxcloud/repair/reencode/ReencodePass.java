@@ -1,5 +1,7 @@
 package io.cyxcloud.repair.reencode;
 
+import java.io.IOException;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
@@ -31,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One pass over the streams in outdated schemes, the least redundant scheme first. It re-encodes
- * one stream at a time. System files are left to the checkpoint leader, because their scheme is
- * part of their id. Not thread-safe.
+ * several streams at a time, within one rate. System files are left to the checkpoint leader, because their scheme is
+ * part of their id. Its monitor guards the mutable fields.
  */
 final class ReencodePass {
     private static final Logger LOG = LoggerFactory.getLogger(ReencodePass.class);
@@ -44,16 +46,27 @@ final class ReencodePass {
      */
     record Sources(
             ReencodeLimits limits,
+int streamsInFlightMax,
             Metadata metadata,
-            StreamReencoder streams,
+            Streams streams,
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle,
             Map<DiskId, Heartbeat> heartbeats) {}
+
+    /** See {@link StreamReencoder#reencode}. */
+    interface Streams {
+        boolean reencode(StreamId stream, StorageClass target, StreamReencoder.Admission admission)
+                throws InterruptedException, InterruptedIOException;
+    }
 
     private final Sources sources;
     private final Metadata metadata;
     private long resumeNanos = System.nanoTime();
     private long streamCount;
+
+    /** The size of the streams in flight, which the heartbeats do not show yet. */
+    private long reservedBytes;
+
     private @Nullable DiskId tightDisk;
 
     ReencodePass(Sources sources) {
@@ -66,7 +79,7 @@ final class ReencodePass {
      *
      * @throws RuntimeException if the metadata, the log or too many disks are unavailable
      */
-    Outcome run() throws InterruptedException, InterruptedIOException {
+    Outcome run() throws InterruptedException, IOException {
         List<ChunkCount> counts = new ArrayList<>();
         boolean isRecounting = false;
         for (int partition = 0; partition < metadata.chunkPartitions(); partition++) {
@@ -100,29 +113,25 @@ final class ReencodePass {
     }
 
     private void reencodeAll(int partition, ChunkCoding coding, StorageClass target)
-            throws InterruptedException, InterruptedIOException {
-        var admission = new Admission(target);
+            throws InterruptedException, IOException {
         Bytes cursor = Bytes.EMPTY;
         do {
             long startNanos = System.nanoTime();
             CodedStreamsResponse page = metadata.streamsCodedAs(partition, coding, cursor);
             TimeUnit.NANOSECONDS.sleep(System.nanoTime() - startNanos); // The fold needs time too.
-            for (StreamId stream : page.streams()) {
-                if (!admission.hasSpace(0)) {
-                    return;
-                }
-                if (!SystemBucket.owns(stream)) {
-                    reencode(stream, target, admission);
-                }
-            }
+            ParallelKeys.drain(page.streams(), sources.streamsInFlightMax(), stream -> reencode(stream, target));
             cursor = page.next();
-        } while (cursor.size() > 0);
+        } while (cursor.size() > 0 && reserve(target, 0));
     }
 
-    private void reencode(StreamId stream, StorageClass target, Admission admission)
-            throws InterruptedException, InterruptedIOException {
+    private void reencode(StreamId stream, StorageClass target) throws InterruptedIOException {
+        var admission = new Admission(target);
+        boolean isStored = false;
         try {
-            streamCount += sources.streams().reencode(stream, target, admission) ? 1 : 0;
+            isStored = !SystemBucket.owns(stream) && reserve(target, 0) && sources.streams().reencode(stream, target, admission);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while re-encoding");
         } catch (IngestException | IllegalArgumentException e) {
             // The latter means that a chunk is too large for the scheme, or no generation is left.
             if (e instanceof IngestException failure
@@ -131,33 +140,51 @@ final class ReencodePass {
                 throw e; // The other streams would fail too.
             }
             LOG.warn("cannot re-encode stream {}; retrying later: {}", stream, e.getMessage());
+        } finally {
+            synchronized (this) {
+                reservedBytes -= admission.heldBytes;
+                streamCount += isStored ? 1 : 0;
+            }
         }
+    }
+
+    private synchronized boolean reserve(StorageClass target, long dataBytes) {
+        Optional<DiskId> tight =
+                ReencodeSpace.tightDisk(
+                        sources.map().get(), sources.heartbeats(), target, reservedBytes + dataBytes);
+        tight.ifPresentOrElse(disk -> tightDisk = disk, () -> reservedBytes += dataBytes);
+        return tight.isEmpty();
+    }
+
+    /** Allots a chunk its time after those of all streams, and returns the wait for it. */
+    synchronized long waitNanos(int dataBytes, long nowNanos) {
+        BackgroundThrottle throttle = sources.throttle().get();
+        double fraction =
+                throttle.ofRunning().values().stream().reduce(throttle.ofCluster(), Math::min);
+        long allottedMs = sources.limits().allottedMs(dataBytes, fraction);
+        long waitNanos = Math.max(0, resumeNanos - nowNanos);
+        resumeNanos = nowNanos + waitNanos + TimeUnit.MILLISECONDS.toNanos(allottedMs);
+        return waitNanos;
     }
 
     private final class Admission implements StreamReencoder.Admission {
         private final StorageClass target;
+private long heldBytes;
 
         Admission(StorageClass target) {
             this.target = target;
         }
 
         @Override
-        public boolean hasSpace(long dataBytes) {
-            Optional<DiskId> tight =
-                    ReencodeSpace.tightDisk(
-                            sources.map().get(), sources.heartbeats(), target, dataBytes);
-            tight.ifPresent(disk -> tightDisk = disk);
-            return tight.isEmpty();
+        public boolean reserveSpace(long dataBytes) {
+            boolean fits = reserve(target, dataBytes);
+            heldBytes += fits ? dataBytes : 0;
+            return fits;
         }
 
         @Override
         public void awaitBudget(int dataBytes) throws InterruptedException {
-            TimeUnit.NANOSECONDS.sleep(resumeNanos - System.nanoTime());
-            BackgroundThrottle throttle = sources.throttle().get();
-            double fraction =
-                    throttle.ofRunning().values().stream().reduce(throttle.ofCluster(), Math::min);
-            long allottedMs = sources.limits().allottedMs(dataBytes, fraction);
-            resumeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(allottedMs);
+            TimeUnit.NANOSECONDS.sleep(waitNanos(dataBytes, System.nanoTime()));
         }
     }
 }

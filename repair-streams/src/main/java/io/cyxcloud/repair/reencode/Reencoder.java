@@ -1,5 +1,6 @@
 package io.cyxcloud.repair.reencode;
 
+import java.io.IOException;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
@@ -43,12 +44,13 @@ public final class Reencoder implements AutoCloseable {
      */
     public Reencoder(
             ReencodeLimits limits,
+int streamsInFlightMax,
             Metadata metadata,
             StreamReencoder streams,
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle) {
         this.sources =
-                new ReencodePass.Sources(limits, metadata, streams, map, throttle, heartbeats);
+                new ReencodePass.Sources(limits, streamsInFlightMax, metadata, streams::reencode, map, throttle, heartbeats);
         this.schedule = new ReencodeSchedule(limits.afterMs());
     }
 
@@ -107,7 +109,7 @@ public final class Reencoder implements AutoCloseable {
             outcome = new ReencodePass(sources).run();
         } catch (InterruptedException | InterruptedIOException e) {
             LOG.debug("re-encoding was interrupted");
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.info("re-encoding stopped and will be retried: {}", e.toString());
         } finally {
             passEnded(outcome);

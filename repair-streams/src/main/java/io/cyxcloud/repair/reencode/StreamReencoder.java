@@ -26,8 +26,8 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class StreamReencoder {
     /** Decides whether and how fast a stream is copied. */
     public interface Admission {
-        /** Returns whether the disks have space for this much data. */
-        boolean hasSpace(long dataBytes);
+        /** Reserves space for this much data, or returns false if the disks have too little. */
+        boolean reserveSpace(long dataBytes);
 
         /** Blocks until the budget allows a chunk of this size. */
         void awaitBudget(int dataBytes) throws InterruptedException;
@@ -64,7 +64,7 @@ public final class StreamReencoder {
         GenerationsResponse state = metadata.generations(stream);
         List<ChunkLocation> from = locate(stream, state);
         if (from.isEmpty()
-                || !admission.hasSpace(from.stream().mapToLong(ChunkLocation::lengthBytes).sum())) {
+                || !admission.reserveSpace(from.stream().mapToLong(ChunkLocation::lengthBytes).sum())) {
             return false;
         }
         // A claim deletes other generations. After a restore of an old log, one may be the only

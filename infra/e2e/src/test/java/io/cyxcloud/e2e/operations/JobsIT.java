@@ -29,7 +29,7 @@ import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.ingest.keys.KeySet;
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobStore;

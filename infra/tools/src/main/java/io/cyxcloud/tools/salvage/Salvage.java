@@ -20,7 +20,7 @@ import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyChoice;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackedBodies;
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.Scratch;

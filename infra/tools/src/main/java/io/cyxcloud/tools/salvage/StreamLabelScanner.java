@@ -20,7 +20,7 @@ import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.pack.PackStore;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
 import io.cyxcloud.ingest.shards.DataPathLog;
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.Scratch;

@@ -7,7 +7,7 @@ import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.VersionCopier;

@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.copy;
 
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.object.ObjectAttributes;

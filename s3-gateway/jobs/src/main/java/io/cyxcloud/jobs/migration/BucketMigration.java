@@ -1,6 +1,6 @@
 package io.cyxcloud.jobs.migration;
 
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;

@@ -3,7 +3,7 @@ package io.cyxcloud.jobs.replication;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.job.JobRow;
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobWork;

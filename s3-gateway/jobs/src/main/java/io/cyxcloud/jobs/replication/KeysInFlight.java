@@ -1,6 +1,6 @@
 package io.cyxcloud.jobs.replication;
 
-import io.cyxcloud.jobs.copy.ParallelKeys;
+import io.cyxcloud.events.thread.ParallelKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

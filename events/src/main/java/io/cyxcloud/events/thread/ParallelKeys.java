@@ -1,4 +1,4 @@
-package io.cyxcloud.jobs.copy;
+package io.cyxcloud.events.thread;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -53,6 +53,7 @@ public final class ParallelKeys {
                 switch (e.getCause()) {
                     case IOException failure -> throw failure;
                     case RuntimeException failure -> throw failure;
+                    case Error failure -> throw failure;
                     case null, default -> throw new IllegalStateException(e);
                 }
             } finally {
