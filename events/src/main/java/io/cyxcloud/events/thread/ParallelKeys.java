@@ -1,5 +1,6 @@
 package io.cyxcloud.events.thread;
 
+import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Collection;
@@ -89,5 +90,15 @@ public final class ParallelKeys {
                         hasEnded.set(true);
                     }
                 });
+    }
+
+    /** Waits for slots that the steps of several callers share. */
+    public static void acquire(Semaphore slots, int count) throws InterruptedIOException {
+        try {
+            slots.acquire(count);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
     }
 }

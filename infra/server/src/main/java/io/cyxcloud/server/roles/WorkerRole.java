@@ -112,6 +112,7 @@ final class WorkerRole {
         Metadata metadata = cluster.metadata();
         InstantSource clock = InstantSource.system();
         Supplier<RawS3Client> gateway = () -> OwnGateway.open(cluster.config());
+        long budgetBytes = ResourceBudget.ofProcess().bytesInFlightMax(cluster.config().ingest());
         return switch (kind) {
             case MIGRATION ->
                     JobType.finite(
@@ -138,15 +139,13 @@ final class WorkerRole {
             case PACKING ->
                     BuiltInJob.type(
                             packer.packing(
-                                    meters.packed(),
-                                    ResourceBudget.ofProcess()
-                                            .bytesInFlightMax(cluster.config().ingest())),
+                                    meters.packed(), budgetBytes),
                             packing.every(),
                             metadata,
                             clock);
             case TRANSITIONS ->
                     BuiltInJob.type(
-                            packer.transitions(meters.transitioned(), throttle),
+                            packer.transitions(meters.transitioned(), budgetBytes, throttle),
                             packing.transitionEvery(),
                             metadata,
                             clock);

@@ -1,5 +1,7 @@
 package io.cyxcloud.jobs.packing;
 
+import java.util.OptionalInt;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.DataPath;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Provides the tasks that run a {@link PackingPass} and a {@link TransitionPass}. They belong to
- * two jobs, so that a long transition delays no purge.
+ * separate jobs, so that a long transition delays no purge.
  *
  * @param path opens the data path, or returns the open one
  */
@@ -46,22 +48,16 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
      * @param budgetBytes limits the busy partitions that this worker packs at once
      */
     public Function<String, BuiltInJob.Task> packing(PackerCounts totals, long budgetBytes) {
-        Semaphore slots =
-                new Semaphore(
-                        Math.clamp(
-                                budgetBytes / config.packBytesMax() / PACKS_PER_PASS,
-                                1,
-                                2 * ResourceBudget.ofProcess().cores()),
-                        true);
+        Semaphore slots = new Semaphore(slotCount(budgetBytes), true);
         return id -> {
-            if (!id.startsWith(PartitionJobs.ID_PREFIX)) {
+            if (PartitionJobs.partitionOf(id).isEmpty()) {
                 return packing(
                         totals.share(),
                         new Semaphore(1),
                         this::hasWork,
                         metadata -> jobs(metadata).divide(System.currentTimeMillis()));
             }
-            int partition = Integer.parseInt(id.substring(PartitionJobs.ID_PREFIX.length()));
+            int partition = PartitionJobs.partitionOf(id).orElseThrow();
             return packing(
                     totals.share(),
                     slots,
@@ -70,13 +66,17 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
         };
     }
 
+    private int slotCount(long budgetBytes) {
+        return Math.clamp(budgetBytes / config.packBytesMax() / PACKS_PER_PASS, 1, 2 * ResourceBudget.ofProcess().cores());
+    }
+
     private boolean hasWork(Metadata metadata) {
         return PackingPass.hasWork(config, metadata, System.currentTimeMillis(), metadata.logMs())
                 || jobs(metadata).exist();
     }
 
     private PartitionJobs jobs(Metadata metadata) {
-        return new PartitionJobs(
+        return new PartitionJobs(JobKind.PACKING,
                 metadata, partition -> PackingPass.isBusy(config, metadata, partition));
     }
 
@@ -123,11 +123,17 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
         };
     }
 
-    public BuiltInJob.Task transitions(PackerCounts counts, DoubleSupplier throttle) {
+    /** Like {@link #packing}, for transitions. The budget limits this worker's copies. */
+    public Function<String, BuiltInJob.Task> transitions(PackerCounts totals, long budgetBytes, DoubleSupplier throttle) {
+        var slots = new TransitionSlots(slotCount(budgetBytes), throttle);
+        return id -> transitions(totals.share(), slots, PartitionJobs.partitionOf(id));
+    }
+
+    private BuiltInJob.Task transitions(PackerCounts counts, TransitionSlots slots, OptionalInt partition) {
         return new BuiltInJob.Task() {
             @Override
             public boolean hasWork(Metadata metadata, long doneMs) {
-                return TransitionPass.hasWork(metadata);
+                return TransitionPass.hasWork(metadata, partition);
             }
 
             @Override
@@ -141,8 +147,7 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 path.get().copier(),
                                                 buckets,
                                                 counts,
-                                                throttle)
-                                        .run();
+                                                slots).run(partition);
                 long moved = attempt("lifecycle transitions", pass, fenced, counts);
                 return new Outcome(moved, 0, false, counts.takeFailure());
             }

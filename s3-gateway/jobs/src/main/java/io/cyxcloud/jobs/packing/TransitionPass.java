@@ -1,5 +1,9 @@
 package io.cyxcloud.jobs.packing;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.OptionalInt;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
@@ -50,7 +54,9 @@ import org.slf4j.LoggerFactory;
  * One search for due lifecycle transitions. A version whose bytes are already in the class that
  * stores its new name is only renamed. Otherwise its ciphertext is copied first, and one command
  * then changes both location and name, so a crash leaves at most a copy that nothing refers to. The
- * pass holds one page of versions and one unfinished pack per class. Not thread-safe.
+ * pass holds one page of versions, whose packs and streams it copies in parallel.
+ *
+ * <p>The {@link PartitionJobs job of a partition} moves only streams. A pack has members in many partitions, whose jobs would all copy it.
  */
 final class TransitionPass {
     /** Reads and writes packs, as {@link PackStore} does. */
@@ -60,11 +66,6 @@ final class TransitionPass {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(TransitionPass.class);
-
-    /** See {@link PackStore#HOLD_MAX}. */
-    private static final long HOLD_NANOS_MAX = PackStore.HOLD_MAX.toNanos() / 2;
-
-    private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** A new class name, and the class that stores its data in the bucket's region. */
     private record Target(String name, StorageClass rules) {}
@@ -95,20 +96,15 @@ final class TransitionPass {
     private final StreamCopier copier;
     private final Map<BucketId, BucketRow> buckets;
     private final PackerCounts counts;
-    private final DoubleSupplier throttle;
-    private final Map<Target, PackBatch> batches = new HashMap<>();
+    private final TransitionSlots slots;
 
     /** Classes that could not be written. Their other transitions wait for the next pass. */
-    private final Set<StorageClass> unwritable = new HashSet<>();
-
-    private long resumedNanos = System.nanoTime();
-    private long flushedNanos = System.nanoTime();
+    private final Set<StorageClass> unwritable = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a pass.
      *
      * @param buckets the existing buckets; objects of a bucket that is missing are left for later
-     * @param throttle the fraction of its speed that requests leave to background work
      */
     TransitionPass(
             PackerConfig config,
@@ -117,14 +113,14 @@ final class TransitionPass {
             StreamCopier copier,
             Map<BucketId, BucketRow> buckets,
             PackerCounts counts,
-            DoubleSupplier throttle) {
+            TransitionSlots slots) {
         this.config = config;
         this.metadata = metadata;
         this.packs = packs;
         this.copier = copier;
         this.buckets = buckets;
         this.counts = counts;
-        this.throttle = throttle;
+        this.slots = slots;
     }
 
     /** Returns access to the packs of a store. */
@@ -148,26 +144,55 @@ final class TransitionPass {
         };
     }
 
-    /** Returns whether a version is due, or it takes more than one page per partition to know. */
-    static boolean hasWork(Metadata metadata) {
-        return IntStream.range(0, metadata.objectPartitions())
+    /** Returns whether the job of a partition, or else the main job, may find work. */
+    static boolean hasWork(Metadata metadata, OptionalInt own) {
+        if (own.isPresent()) {
+            return isBusy(metadata, own.getAsInt());
+        }
+        return jobs(metadata).exist() || IntStream.range(0, metadata.objectPartitions())
                 .mapToObj(partition ->
                         metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY))
                 .anyMatch(page -> !page.versions().isEmpty() || page.next().size() > 0);
     }
 
-    /** Runs the pass. A version that fails is counted and left for the next one. */
-    void run() throws IOException {
-        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
-            Bytes cursor = Bytes.EMPTY;
-            do {
-                StoredVersionsResponse page =
-                        metadata.dueTransitions(partition, metadata.logMs(), cursor);
-                process(moves(page.versions()));
-                cursor = page.next();
-                throttle();
-            } while (cursor.size() > 0);
+    private static PartitionJobs jobs(Metadata metadata) {
+        return new PartitionJobs(JobKind.TRANSITIONS, metadata, partition -> isBusy(metadata, partition));
+    }
+
+    private static boolean isBusy(Metadata metadata, int partition) {
+        if (partition >= metadata.objectPartitions()) {
+            return false;
         }
+        var page = metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY);
+        return page.next().size() > 0 && page.versions().stream().anyMatch(TransitionPass::isStreamed);
+    }
+
+    private static boolean isStreamed(StoredVersion stored) {
+        return stored.row().version().body() instanceof Streamed;
+    }
+
+    /** Runs such a job's pass. A version that fails is counted and left for the next one. */
+    void run(OptionalInt own) throws IOException {
+        if (own.isPresent()) {
+            scan(own.getAsInt(), TransitionPass::isStreamed);
+            return;
+        }
+        Set<Integer> quiet = jobs(metadata).divide(System.currentTimeMillis());
+        for (int partition = 0; partition < metadata.objectPartitions(); partition++) {
+            boolean isQuiet = quiet.contains(partition);
+            scan(partition, stored -> isQuiet || !isStreamed(stored));
+        }
+    }
+
+    private void scan(int partition, Predicate<StoredVersion> isOwn) throws IOException {
+        Bytes cursor = Bytes.EMPTY;
+        do {
+            long beganNanos = System.nanoTime();
+            StoredVersionsResponse page = metadata.dueTransitions(partition, metadata.logMs(), cursor);
+            cursor = page.next();
+            process(moves(page.versions().stream().filter(isOwn).toList()));
+            slots.pause(beganNanos);
+        } while (cursor.size() > 0);
     }
 
     private List<Move> moves(List<StoredVersion> versions) {
@@ -187,6 +212,7 @@ final class TransitionPass {
 
     private void process(List<Move> moves) throws IOException {
         List<RelocateData> renames = new ArrayList<>();
+        Map<Target, PackBatch> inline = new HashMap<>();
         Map<StreamId, List<Move>> byPack = new LinkedHashMap<>();
         Map<Move, Streamed> streamed = new LinkedHashMap<>();
         for (Move move : moves) {
@@ -197,7 +223,7 @@ final class TransitionPass {
                             case Inline body when isInPlace(move) ->
                                     renames.add(move.to(body.withoutCiphertext()));
                             case ObjectBody body when isInPlace(move) -> renames.add(move.to(body));
-                            case Inline body -> pack(move, body.key(), body.ciphertext().toArray());
+                            case Inline body -> pack(inline, move, body.key(), body.ciphertext().toArray());
                             case Packed body ->
                                     byPack.computeIfAbsent(body.pack(), _ -> new ArrayList<>())
                                             .add(move);
@@ -205,15 +231,10 @@ final class TransitionPass {
                         }
                     });
         }
+        flush(inline);
         commit(renames);
-        for (Map.Entry<StreamId, List<Move>> pack : byPack.entrySet()) {
-            attempt(pack.getValue().getFirst(), () -> repack(pack.getKey(), pack.getValue()));
-            throttle();
-        }
-        flush();
-        for (Map.Entry<Move, Streamed> one : streamed.entrySet()) {
-            attempt(one.getKey(), () -> copy(one.getKey(), one.getValue()));
-        }
+        slots.forEach(byPack.entrySet(), pack -> attempt(pack.getValue().getFirst(), () -> repack(pack.getKey(), pack.getValue())));
+        slots.forEach(streamed.entrySet(), one -> attempt(one.getKey(), () -> copy(one.getKey(), one.getValue())));
     }
 
     /** Looks at the stored bytes, because the mapping may have changed since they were written. */
@@ -238,22 +259,29 @@ final class TransitionPass {
         if (found.stream().allMatch(this::isBlocked)) {
             return;
         }
+        long beganNanos = System.nanoTime();
         Map<VersionId, Move> members = new LinkedHashMap<>();
-        for (List<Move> some : List.of(found, moves(metadata.packMembers(List.of(pack))))) {
-            some.forEach(move -> members.put(move.version().id(), move));
-        }
+        moves(metadata.packMembers(List.of(pack))).forEach(move -> members.put(move.version().id(), move));
+        // The page may be older than PackStore.HOLD_MAX, so a purge would not wait for its copy.
+        found.forEach(move -> members.computeIfAbsent(move.version().id(), _ -> isCurrent(move) ? move : null));
         List<Move> moves = members.values().stream().filter(move -> !isInPlace(move)).toList();
         if (moves.isEmpty()) {
             return;
         }
         List<Packed> entries = moves.stream().map(move -> (Packed) move.version().body()).toList();
         List<byte[]> ciphertexts = packs.ciphertexts(entries);
+        Map<Target, PackBatch> batches = new HashMap<>();
         for (int i = 0; i < moves.size(); i++) {
-            pack(moves.get(i), entries.get(i).key(), ciphertexts.get(i));
+            pack(batches, moves.get(i), entries.get(i).key(), ciphertexts.get(i));
         }
+        flush(batches);
+        slots.pause(beganNanos);
     }
 
-    private void pack(Move move, WrappedKey key, byte[] ciphertext) throws IOException {
+    private void pack(Map<Target, PackBatch> batches, Move move, WrappedKey key, byte[] ciphertext) throws IOException {
+        if (isBlocked(move)) {
+            return;
+        }
         ObjectVersion version = move.version();
         var label =
                 new PackLabel(
@@ -279,9 +307,10 @@ final class TransitionPass {
     }
 
     private void copy(Move move, Streamed body) throws IOException {
-        if (isBlocked(move)) {
+        if (isBlocked(move) || !isCurrent(move)) {
             return;
         }
+        long[] beganNanos = {System.nanoTime()};
         Streamed copy =
                 copier.copy(
                         body,
@@ -290,17 +319,22 @@ final class TransitionPass {
                         move.version().modifiedMs(),
                         sizeBytes -> {
                             counts.bytes().add(sizeBytes);
-                            throttle();
+                            slots.pause(beganNanos[0]);
+beganNanos[0] = System.nanoTime();
                         });
-        StoredVersion stored = move.stored();
-        ObjectRow now = metadata.find(stored.bucket(), stored.key(), stored.row().name()).row();
-        if (now == null
-                || !Objects.equals(now.version().body().firstStream(), body.firstStream())) {
+        if (!isCurrent(move)) {
             copier.abandon(copy); // The version may have been purged, so its copy must not linger.
         } else {
             // After a rejection the copy is left to its lease, in case a retry hid an acceptance.
             commit(List.of(move.to(copy)));
         }
+    }
+
+    /** Returns whether the version still exists, and has not moved. */
+    private boolean isCurrent(Move move) {
+        StoredVersion stored = move.stored();
+        ObjectRow now = metadata.find(stored.bucket(), stored.key(), stored.row().name()).row();
+        return now != null && now.id().equals(stored.row().id()) && Objects.equals(now.version().body().firstStream(), move.version().body().firstStream());
     }
 
     private void commit(List<RelocateData> commands) {
@@ -312,8 +346,7 @@ final class TransitionPass {
     }
 
     private boolean isBlocked(Move move) {
-        PackBatch batch = batches.get(move.target());
-        return unwritable.contains(move.target().rules()) || (batch != null && batch.hasFailed());
+        return unwritable.contains(move.target().rules());
     }
 
     private void attempt(Move move, Step step) throws IOException {
@@ -339,29 +372,12 @@ final class TransitionPass {
         }
     }
 
-    private void flush() throws InterruptedIOException {
-        for (PackBatch batch : batches.values()) {
-            batch.flush();
+    private void flush(Map<Target, PackBatch> batches) throws InterruptedIOException {
+        for (Map.Entry<Target, PackBatch> batch : batches.entrySet()) {
+            batch.getValue().flush();
+            if (batch.getValue().hasFailed()) {
+                unwritable.add(batch.getKey().rules());
+            }
         }
-        flushedNanos = System.nanoTime();
-    }
-
-    /** Leaves up to half of the time to client requests. */
-    static long pauseNanos(long workedNanos, double fraction) {
-        return Math.min(Math.round(workedNanos * Math.min(1, 1 / fraction - 1)), PAUSE_NANOS_MAX);
-    }
-
-    private void throttle() throws InterruptedIOException {
-        if (System.nanoTime() - flushedNanos > HOLD_NANOS_MAX) {
-            flush();
-        }
-        try {
-            TimeUnit.NANOSECONDS.sleep(
-                    pauseNanos(System.nanoTime() - resumedNanos, throttle.getAsDouble()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted between transitions");
-        }
-        resumedNanos = System.nanoTime();
     }
 }

@@ -295,7 +295,7 @@ final class BucketReplication implements JobWork {
             Link link, String key, Scope scope, long fromSequence, boolean clearsProblem)
             throws IOException {
         int slotCount = slotsPerKey;
-        KeysInFlight.acquire(slots, slotCount);
+        ParallelKeys.acquire(slots, slotCount);
         try {
             new KeyReplication(link, key, scope)
                     .run(fromSequence)

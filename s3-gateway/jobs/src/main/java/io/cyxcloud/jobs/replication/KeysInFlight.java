@@ -50,17 +50,8 @@ final class KeysInFlight implements AutoCloseable {
         await(KEYS_MAX);
     }
 
-    static void acquire(Semaphore slots, int count) throws InterruptedIOException {
-        try {
-            slots.acquire(count);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException();
-        }
-    }
-
     private void await(int freeSlots) throws IOException {
-        acquire(slots, freeSlots);
+        ParallelKeys.acquire(slots, freeSlots);
         slots.release(freeSlots);
         Exception failed = failure.getAndSet(null);
         if (failed != null) {

@@ -2,6 +2,7 @@ package io.cyxcloud.jobs.packing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobStore;
@@ -15,7 +16,7 @@ class PartitionJobsTest {
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private final JobStore store = new JobStore(metadata);
     private final Set<Integer> busy = new HashSet<>(Set.of(1));
-    private final PartitionJobs jobs = new PartitionJobs(metadata, busy::contains);
+    private final PartitionJobs jobs = new PartitionJobs(JobKind.PACKING, metadata, busy::contains);
 
     @Test
     void aPartitionHasItsOwnJobOnlyWhileItIsBusy() {

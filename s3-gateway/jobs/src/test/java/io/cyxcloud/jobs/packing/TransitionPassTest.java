@@ -3,6 +3,15 @@ package io.cyxcloud.jobs.packing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.OptionalInt;
+import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.Lifecycle;
@@ -64,6 +73,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs passes over the real metadata, with a data path that moves no bytes. */
 class TransitionPassTest {
+    private static final OptionalInt MAIN = OptionalInt.empty();
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
     private static final PackerConfig CONFIG =
             new PackerConfig(
@@ -79,13 +89,14 @@ class TransitionPassTest {
     private final Metadata metadata = withoutPackMembers(placement.metadata());
     private final PackerCounts counts = new PackerCounts();
     private final FakeDataPath path = new FakeDataPath();
+    private TransitionSlots slots = new TransitionSlots(1, () -> 1);
     private long revision;
 
     @Test
     void pausesOnlyWhileRequestsAreSlow() {
-        assertThat(TransitionPass.pauseNanos(100, 1)).isZero();
-        assertThat(TransitionPass.pauseNanos(100, 0.8)).isEqualTo(25);
-        assertThat(TransitionPass.pauseNanos(100, 0.01)).isEqualTo(100);
+        assertThat(TransitionSlots.pauseNanos(100, 1)).isZero();
+        assertThat(TransitionSlots.pauseNanos(100, 0.8)).isEqualTo(25);
+        assertThat(TransitionSlots.pauseNanos(100, 0.01)).isEqualTo(100);
     }
 
     @Test
@@ -94,19 +105,19 @@ class TransitionPassTest {
         for (int i = 0; i < 800; i++) {
             put("k" + i, new Inline(key(), Bytes.copyOf(new byte[16]), 0));
         }
-        assertThat(TransitionPass.hasWork(metadata)).isFalse();
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).isFalse();
     }
 
     @Test
     void namesThatShareAClassAreOnlyRenamed() throws IOException {
         Map<String, ObjectBody> bodies = putEveryKind();
-        assertThat(TransitionPass.hasWork(metadata)).isFalse();
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).isFalse();
         transitionTo("STANDARD_IA");
-        assertThat(TransitionPass.hasWork(metadata)).isTrue();
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).isTrue();
 
         run();
 
-        assertThat(TransitionPass.hasWork(metadata)).isFalse();
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).isFalse();
         bodies.forEach((key, body) -> {
             assertThat(current(key).attributes().storageClass()).isEqualTo("STANDARD_IA");
             assertThat(current(key).body()).isEqualTo(body);
@@ -182,18 +193,7 @@ class TransitionPassTest {
     void theCopyOfAVersionThatWasPurgedMeanwhileIsAbandoned() throws IOException {
         var _ = put("k", parts());
         transitionTo("GLACIER");
-        path.afterCopy =
-                () ->
-                        metadata.execute(
-                                new PurgeObject(
-                                        id(),
-                                        BUCKET,
-                                        "k",
-                                        null,
-                                        "test",
-                                        false,
-                                        RequestOrigin.UNKNOWN,
-                                        List.of()));
+        path.afterCopy = () -> purge("k");
 
         run();
 
@@ -218,12 +218,76 @@ class TransitionPassTest {
         assertThat(counts.versions().sum()).isZero();
     }
 
+    @Test
+    void aVersionThatIsPurgedWhileItWaitsForASlotIsNotCopied() throws IOException {
+        List<String> keys = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();
+        keys.forEach(key -> put(key, key.length() == 2 ? packed() : parts()));
+        transitionTo("GLACIER");
+        path.afterCopy = () -> keys.forEach(this::purge);
+
+        run();
+
+        assertThat(path.labelledClasses).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 4, false", "1, 4, true", "0.5, 2, false", "0.1, 1, true"})
+    void copiesUseTheSlotsThatRequestsLeave(double fraction, int expected, boolean isPacked) throws IOException {
+        IntStream.range(0, 20).forEach(i -> put("k" + i, isPacked ? packed() : parts()));
+        transitionTo("GLACIER");
+        slots = new TransitionSlots(4, () -> fraction);
+        var running = new AtomicInteger();
+        var peak = new AtomicInteger();
+        var reached = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
+        path.afterCopy = () -> {
+            if (peak.accumulateAndGet(running.incrementAndGet(), Math::max) >= expected) {
+                reached.complete(true);
+            }
+            reached.join();
+            running.decrementAndGet();
+        };
+
+        run();
+
+        assertThat(peak).hasValue(expected);
+        assertThat(counts.versions().sum()).isEqualTo(20);
+    }
+
+    @Test
+    void theStreamsOfBusyPartitionsMoveInJobsOfTheirOwn() throws IOException {
+        IntStream.range(0, 300).forEach(i -> put("k" + i, parts()));
+        var _ = put("packed", packed());
+        transitionTo("GLACIER");
+
+        run();
+
+        assertThat(counts.versions().sum()).isOne();
+        List<String> ids = new JobStore(metadata).list("").map(JobRow::id).toList();
+        assertThat(ids).containsExactly("transitions/0", "transitions/1");
+        for (String id : ids) {
+            assertThat(TransitionPass.hasWork(metadata, PartitionJobs.partitionOf(id))).isTrue();
+            run(PartitionJobs.partitionOf(id));
+        }
+        assertThat(counts.versions().sum()).isEqualTo(301);
+        assertThat(path.labelledClasses).hasSize(301);
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).as("the jobs are left").isTrue();
+        run();
+        assertThat(TransitionPass.hasWork(metadata, MAIN)).isFalse();
+    }
+
+    private void purge(String key) {
+        metadata.execute(new PurgeObject(id(), BUCKET, key, null, "test", false, RequestOrigin.UNKNOWN, List.of()));
+    }
+
     private void run() throws IOException {
+        run(MAIN);
+    }
+
+    private void run(OptionalInt partition) throws IOException {
         var bucket =
                 new BucketRow(
                         "bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
-        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, () -> 1)
-                .run();
+        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, slots).run(partition);
     }
 
     private void transitionTo(String name) {
@@ -261,19 +325,22 @@ class TransitionPassTest {
         }
     }
 
-    private Map<String, ObjectBody> putEveryKind() {
+    private static Packed packed() {
         var label = new PackLabel(null, key(), 4, 0);
-        Packed packed =
+        return
                 PackStore.bodies(
                                 new StreamId(UUID.randomUUID()),
                                 List.of(label),
                                 shape(StorageClass.STANDARD, 1),
                                 0)
                         .getFirst();
+}
+
+    private Map<String, ObjectBody> putEveryKind() {
         return Map.of(
                 "empty", put("empty", new Inline(key(), Bytes.copyOf(new byte[16]), 0)),
                 "inline", put("inline", new Inline(key(), Bytes.copyOf(new byte[20]), 4)),
-                "packed", put("packed", packed),
+                "packed", put("packed", packed()),
                 "parts", put("parts", parts()));
     }
 
@@ -329,8 +396,8 @@ class TransitionPassTest {
     }
 
     private static final class FakeDataPath implements TransitionPass.Packs, StreamCopier {
-        final Map<StreamId, StorageClass> copies = new HashMap<>();
-        final List<String> labelledClasses = new ArrayList<>();
+        final Map<StreamId, StorageClass> copies = new ConcurrentHashMap<>();
+        final List<String> labelledClasses = new CopyOnWriteArrayList<>();
         final List<Streamed> abandoned = new ArrayList<>();
         Runnable afterCopy = () -> {};
 
@@ -340,6 +407,7 @@ class TransitionPassTest {
             labels.forEach(label ->
                     labelledClasses.add(
                             Objects.requireNonNull(label.origin()).attributes().storageClass()));
+            afterCopy.run();
             return PackStore.bodies(
                     new StreamId(UUID.randomUUID()), labels, shape(rules, labels.size()), 0);
         }
