@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.lifecycle;
 
+import java.util.concurrent.Executors;
+import java.util.Set;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -32,12 +34,19 @@ import org.slf4j.LoggerFactory;
  * Periodically scans the locally served object partitions for versions and uploads that lifecycle
  * rules expire, and appends a command for each. The partition decides each command by its own rules
  * and log time. A wrong local clock or a former owner therefore causes only commands without
- * effect. Runs on its own thread, for a fifth of the time if requests compete.
+ * effect. 
+ *
+ * <p>Each partition has a thread. If requests compete, all of them together work a fifth of the time. Beyond that, each write under lifecycle rules pays for as many expirations as it may lead to. These queue with the next writes, which therefore cannot outrun them. The size of a backlog has no effect on writers.
  */
 public final class LifecycleSweep implements AutoCloseable {
     private static final int IDLE_TO_WORK_RATIO = 4;
 
-    /** Indexing a large bucket under new rules yields to expirations about every minute. */
+    /** Several times what a gateway's writes in flight pay for. */
+    private static final int PAID_STEPS_MAX = 50;
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Indexing a large bucket under new rules yields to expirations after this many slices. */
     private static final int SLICES_PER_PASS_MAX = 1_000;
 
     /** The timeout for appending a step's commands, and again for applying them. */
@@ -50,7 +59,7 @@ public final class LifecycleSweep implements AutoCloseable {
     private final LongSupplier nowMs;
     private final Duration interval;
     private final BackgroundThread thread = new BackgroundThread("lifecycle");
-    private boolean isIndexing;
+    private volatile boolean isIndexing;
 
     private LifecycleSweep(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
@@ -84,15 +93,16 @@ public final class LifecycleSweep implements AutoCloseable {
     private void run() throws InterruptedException {
         do {
             isIndexing = false;
-            for (int partition : served.applied(MetadataTable.OBJECTS).keySet()) {
-                if (!thread.isStopping()) {
-                    sweep(partition);
-                }
+            Set<Integer> partitions = served.applied(MetadataTable.OBJECTS).keySet();
+            int restFactor = IDLE_TO_WORK_RATIO * partitions.size();
+            // A virtual thread would keep its carrier from requests while RocksDB reads.
+            try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("lifecycle").factory())) {
+                partitions.forEach(partition -> threads.execute(() -> sweep(partition, restFactor)));
             }
         } while (thread.pause(isIndexing ? Duration.ZERO : interval));
     }
 
-    private void sweep(int partition) throws InterruptedException {
+    private void sweep(int partition, int restFactor) {
         try {
             ObjectView view = served.object(partition);
             if (!view.layout().phase().isWritable()) {
@@ -101,21 +111,17 @@ public final class LifecycleSweep implements AutoCloseable {
             for (int i = 0; i < SLICES_PER_PASS_MAX && view.isLifecycleIndexOutdated(); i++) {
                 long beganNs = System.nanoTime();
                 var tick = new IdleTick(new CommandId(UUID.randomUUID()));
-                if (!rest(beganNs, apply(view, log, List.of(tick)))) {
+                int factor = apply(view, log, List.of(tick)) ? 0 : restFactor;
+                if (!thread.pause(Duration.ofNanos((System.nanoTime() - beganNs) * factor))) {
                     return;
                 }
             }
-            LifecycleScan scan = view.lifecycleScan();
-            boolean ended = false;
-            while (!ended) {
-                long beganNs = System.nanoTime();
-                Step step = scan.step(nowMs.getAsLong());
-                ended = step.finished();
-                if (!rest(beganNs, apply(view, log, step.due()))) {
-                    return;
-                }
+            expire(view, restFactor);
+            if (view.isLifecycleIndexOutdated()) {
+                isIndexing = true;
             }
-            isIndexing |= view.isLifecycleIndexOutdated();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (NotServedException | InvalidStateStoreException e) {
             LOG.debug("partition {} is served elsewhere", partition);
         } catch (ExecutionException | TimeoutException e) {
@@ -123,14 +129,36 @@ public final class LifecycleSweep implements AutoCloseable {
                     "lifecycle expiration in partition {} is deferred to the next pass: {}",
                     partition,
                     e);
-        } catch (RuntimeException e) { // continue with the other partitions
+        } catch (RuntimeException e) {
             LOG.error("the lifecycle scan of partition {} failed", partition, e);
         }
     }
 
-    private boolean rest(long beganNs, boolean wasAlone) throws InterruptedException {
-        long restNs = wasAlone ? 0 : (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
-        return thread.pause(Duration.ofNanos(restNs));
+    private void expire(ObjectView view, int restFactor) throws InterruptedException, ExecutionException, TimeoutException {
+        LifecycleScan scan = view.lifecycleScan();
+        long spent = view.futureExpirations().sum();
+        long resumeNs = System.nanoTime();
+        long pauseNs = 0;
+        boolean ended = false;
+        while (!ended && thread.pause(Duration.ofNanos(pauseNs))) {
+            long beganNs = System.nanoTime();
+            boolean hasRested = beganNs - resumeNs >= 0;
+            long paid = view.futureExpirations().sum() - spent;
+            long paidSteps = Math.min(paid / LifecycleScan.DUE_PER_STEP_MAX, PAID_STEPS_MAX);
+            spent += paidSteps * LifecycleScan.DUE_PER_STEP_MAX;
+            List<ForKey> due = new ArrayList<>();
+            for (long left = paidSteps + (hasRested ? 1 : 0); left > 0 && !ended; left--) {
+                Step step = scan.step(nowMs.getAsLong());
+                due.addAll(step.due());
+                ended = step.finished();
+            }
+            boolean wasAlone = apply(view, log, due);
+            long endNs = System.nanoTime();
+            if (hasRested && !wasAlone) {
+                resumeNs = endNs + (endNs - beganNs) * restFactor;
+            }
+            pauseNs = paidSteps > 0 ? 0 : Math.min(resumeNs - endNs, POLL_NS);
+        }
     }
 
     /**

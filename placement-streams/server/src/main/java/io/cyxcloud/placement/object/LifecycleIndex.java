@@ -1,5 +1,8 @@
 package io.cyxcloud.placement.object;
 
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
@@ -43,6 +46,19 @@ record LifecycleIndex(Rows rows, ObjectTables tables) {
     /** Returns the end of the entries that are due at a Unix time. */
     static Bytes after(long nowMs) {
         return new KeyBuilder('O').number(nowMs + 1).key();
+    }
+
+    /** Returns the expirations that a command may lead to under its bucket's rules. */
+    static int expirationsMax(ObjectCommand command, ObjectState state) {
+        if (state.lifecycle().rules().isEmpty()) {
+            return 0;
+        }
+        return switch (command) {
+            // A version becomes noncurrent, then it expires, and then its delete marker does.
+            case CommitObject _, StartUpload _ -> state.rules().isVersioned() ? 3 : 1;
+            case DeleteObject _ -> state.rules().isVersioned() ? 1 : 0;
+            default -> 0;
+        };
     }
 
     /** Returns entries that are due at a Unix time, from a key of the index on. */

@@ -40,7 +40,7 @@ public final class LifecycleScan {
     private static final int RANGE_ROWS = 5;
 
     /** Deciding this many commands delays writes by about ten milliseconds. */
-    static final int DUE_PER_STEP_MAX = 100;
+    public static final int DUE_PER_STEP_MAX = 100;
 
     /**
      * The result of one step.

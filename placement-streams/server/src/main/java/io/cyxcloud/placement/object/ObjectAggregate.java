@@ -313,6 +313,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         CommandEffects effects = decided.effects();
         long historyMs = decided.clock().historyMs();
         clones.apply(command, decided.before(), decided.events(), effects);
+        view.futureExpirations().add(LifecycleIndex.expirationsMax(command, decided.before()));
         storeForPurges(decided, effects.at());
         tables.claims().store(command, decided.writer(), decided.reply(), effects.at());
         references.add(effects.streamEvents());

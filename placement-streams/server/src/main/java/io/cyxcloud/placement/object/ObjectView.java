@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.object;
 
+import java.util.concurrent.atomic.LongAdder;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectBody;
@@ -80,6 +81,7 @@ public final class ObjectView implements PartitionView {
     private final PartitionDigester digests;
     private final CachedRowCounter<StoredSize> counts;
     private final DueCounter dueKeys;
+    private final LongAdder futureExpirations = new LongAdder();
 
     public ObjectView(
             OpenPartition<ObjectReply> open,
@@ -409,6 +411,11 @@ public final class ObjectView implements PartitionView {
             }
         }
         return dueKeys.count();
+    }
+
+    /** Counts the expirations that the writes since the partition was opened may lead to. */
+    public LongAdder futureExpirations() {
+        return futureExpirations;
     }
 
     /** Starts a scan for items that lifecycle rules may expire. */

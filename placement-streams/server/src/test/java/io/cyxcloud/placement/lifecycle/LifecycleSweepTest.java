@@ -3,6 +3,13 @@ package io.cyxcloud.placement.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Set;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -43,29 +50,7 @@ class LifecycleSweepTest {
     void expiresDueObjectsInEveryPartitionInBackground() {
         try (RoutedMetadata metadata =
                 new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
-            var _ =
-                    metadata.execute(
-                            new CreateBucket(
-                                    command(),
-                                    "b",
-                                    Given.BUCKET,
-                                    "me",
-                                    "",
-                                    1,
-                                    false,
-                                    0,
-                                    List.of()));
-            for (int i = 0; i < OBJECTS; i++) {
-                String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
-                var _ =
-                        metadata.execute(
-                                CommitObject.withoutAnnotations(
-                                        command(),
-                                        Given.BUCKET,
-                                        key,
-                                        Given.version(i, 1),
-                                        new Always()));
-            }
+            fill(metadata);
             List<Object> sent = new CopyOnWriteArrayList<>();
             CommandLog log = observedLog(sent::add);
             var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
@@ -108,6 +93,63 @@ class LifecycleSweepTest {
             assertThat(LifecycleSweep.apply(view, placement, ticks)).isTrue();
             assertThat(LifecycleSweep.apply(view, busy, ticks)).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 6, 7", "10, 2, 2"})
+    void onlyWritesEnlargeTheBatches(int writesPerExpiration, int batchesMin, int batchesMax) throws Exception {
+        try (var metadata = new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+            fill(metadata);
+            var _ = metadata.execute(lifecycle());
+            var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
+            await().atMost(Duration.ofSeconds(30)).until(() -> counts.dueKeys(2) == 1_000);
+            var view = placement.served().object(0);
+            view.futureExpirations().add(1_000_000); // Writes before the pass pay for nothing.
+            var left = new CountDownLatch(OBJECTS * 3 / 4);
+            Set<Long> batches = ConcurrentHashMap.newKeySet();
+            Set<Thread> threads = ConcurrentHashMap.newKeySet();
+            CommandLog log = observedLog(sent -> {
+                if (sent instanceof ExpireVersion one) {
+                    threads.add(Thread.currentThread());
+                    if (RecordKeys.partition(RecordKeys.ofObject(one.bucket(), one.key()), 2) == 0) {
+                        view.futureExpirations().add(writesPerExpiration);
+                        batches.add(view.open().waitCount());
+                    }
+                    left.countDown();
+                }
+            });
+            try (var _ = LifecycleSweep.start(placement.served(), log, System::currentTimeMillis, Duration.ofDays(1))) {
+                assertThat(left.await(1, TimeUnit.MINUTES)).isTrue();
+            }
+            assertThat(batches).hasSizeBetween(batchesMin, batchesMax);
+            assertThat(threads).hasSize(2);
+        }
+    }
+
+    private static void fill(RoutedMetadata metadata) {
+            var _ =
+                    metadata.execute(
+                            new CreateBucket(
+                                    command(),
+                                    "b",
+                                    Given.BUCKET,
+                                    "me",
+                                    "",
+                                    1,
+                                    false,
+                                    0,
+                                    List.of()));
+            for (int i = 0; i < OBJECTS; i++) {
+                String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
+                var _ =
+                        metadata.execute(
+                                CommitObject.withoutAnnotations(
+                                        command(),
+                                        Given.BUCKET,
+                                        key,
+                                        Given.version(i, 1),
+                                        new Always()));
+            }
     }
 
     private CommandLog observedLog(Consumer<Object> onAppend) {

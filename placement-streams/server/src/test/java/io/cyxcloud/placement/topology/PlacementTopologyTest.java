@@ -259,6 +259,7 @@ class PlacementTopologyTest {
                         command));
         assertThat(view.versions(new VersionsQuery(Given.BUCKET, "", "", "", null, 9)).items())
                 .hasSize(2);
+        assertThat(view.futureExpirations().sum()).as("three for each write").isEqualTo(12);
         assertThat(view.lifecycleScan().step(T0)).isEqualTo(new Step(List.of(), true));
         assertThat(read(Topics.NOTIFICATIONS))
                 .extracting(ObjectNotification::event)
@@ -295,6 +296,7 @@ class PlacementTopologyTest {
         var open = served.object(0).open();
         assertThat(open.outcome(0, Given.command(0))).containsInstanceOf(ObjectRejected.class);
         assertThat(open.outcome(1, Given.command(1))).containsInstanceOf(ObjectWritten.class);
+        assertThat(served.object(0).futureExpirations().sum()).as("without rules").isZero();
     }
 
     @Test
