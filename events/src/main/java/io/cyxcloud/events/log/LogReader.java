@@ -52,6 +52,7 @@ public final class LogReader implements AutoCloseable {
 
     private final Consumer<byte[], byte[]> consumer;
     private final @Nullable ArchiveFallback fallback;
+    private final LongSupplier clockNs;
     private volatile boolean stopped;
 
     /**
@@ -65,10 +66,11 @@ public final class LogReader implements AutoCloseable {
 
     /** Takes ownership of a consumer that has no subscription. */
     public LogReader(Consumer<byte[], byte[]> consumer) {
-        this(consumer, null);
+        this(consumer, null, System::nanoTime);
     }
 
-    private LogReader(Consumer<byte[], byte[]> consumer, @Nullable ArchiveFallback fallback) {
+    LogReader(Consumer<byte[], byte[]> consumer, @Nullable ArchiveFallback fallback, LongSupplier clockNs) {
+this.clockNs = clockNs;
         this.consumer = consumer;
         this.fallback = fallback;
     }
@@ -92,7 +94,7 @@ public final class LogReader implements AutoCloseable {
                         consumer,
                         kafka.archive(),
                         name,
-                        reset == null ? ArchiveFallback.NONE : reset.toString()));
+                        reset == null ? ArchiveFallback.NONE : reset.toString()), System::nanoTime);
     }
 
     /**
@@ -186,7 +188,10 @@ public final class LogReader implements AutoCloseable {
         }
     }
 
-    /** Reads at least to the current end offsets. Reading can continue afterwards. */
+    /** Reads at least to the current end offsets. Reading can continue afterwards.
+ *
+ * @throws TimeoutException if no partition advances for a minute
+ */
     public void catchUp(Sink sink) {
         Map<TopicPartition, Long> ends = endOffsets(assignment());
         LongSupplier behind =
@@ -265,15 +270,15 @@ public final class LogReader implements AutoCloseable {
     }
 
     private boolean read(LongSupplier behind, LongPredicate proceed, Runnable readBatch) {
-        long progressNs = System.nanoTime();
+        long progressNs = clockNs.getAsLong();
         long remaining = behind.getAsLong();
         while (remaining > 0 && !stopped && proceed.test(remaining)) {
             readBatch.run();
             long before = remaining;
             remaining = behind.getAsLong();
             if (remaining < before) {
-                progressNs = System.nanoTime();
-            } else if (System.nanoTime() - progressNs > STALL_TIMEOUT.toNanos()) {
+                progressNs = clockNs.getAsLong();
+            } else if (clockNs.getAsLong() - progressNs > STALL_TIMEOUT.toNanos()) {
                 throw new TimeoutException(
                         "reading the log stalled %d offsets before the end; check that all partitions are online"
                                 .formatted(remaining));

@@ -48,7 +48,7 @@ final class ClusterLog implements AutoCloseable {
     private @Nullable EventTail<MembershipCommand> counts;
     private @Nullable CheckpointClient checkpoints;
 
-    private ClusterLog(KafkaAccess kafka) {
+    ClusterLog(KafkaAccess kafka) {
         this.kafka = kafka;
     }
 
@@ -177,7 +177,7 @@ final class ClusterLog implements AutoCloseable {
         try {
             return read.open();
         } catch (KafkaException e) {
-            throw new OperatorException("cannot reach the brokers: " + e.getMessage(), e);
+            throw AdminException.unavailable("cannot reach the brokers: " + e.getMessage());
         } finally {
             lock.unlock();
         }

@@ -3,6 +3,9 @@ package io.cyxcloud.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
+import io.cyxcloud.admin.api.OutageWait;
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
@@ -91,5 +94,13 @@ class DiskRoutesTest {
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("30m, 8h");
         assertThatThrownBy(() -> new DiskId("N 1")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aCommandThatFollowsADrainWaitsForUnreachableBrokers() throws Exception {
+        var kafka = new KafkaAccess("127.0.0.1:1", Map.of("default.api.timeout.ms", "1"));
+        try (var log = new ClusterLog(kafka)) {
+            assertThat(new OutageWait(_ -> {}).attempt(log::map)).isEmpty();
+        }
     }
 }

@@ -302,11 +302,11 @@ public final class MachineCommand implements Callable<Integer> {
     private void awaitLogMoved(AdminClient client, String name)
             throws IOException, InterruptedException {
         ClusterApi.MemberName request = new ClusterApi.MemberName(name);
-        ClusterApi.MemberState member = client.call(ClusterApi.MACHINE, request);
+        var outage = new OutageWait(line -> Terminal.note(spec, line));
+        ClusterApi.MemberState member = outage.retry(() -> client.call(ClusterApi.MACHINE, request));
         if (member.holdsLog()) {
             Terminal.write(spec, "waiting for the log replicas to move\n");
         }
-        var outage = new OutageWait(line -> Terminal.note(spec, line));
         while (member.holdsLog()) {
             boolean wasDraining = member.draining(); // this machine's roster may be behind
             Thread.sleep(POLL_INTERVAL);

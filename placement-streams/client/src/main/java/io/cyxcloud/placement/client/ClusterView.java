@@ -29,7 +29,12 @@ public final class ClusterView implements AutoCloseable {
     /** Reads the existing maps, then starts tailing the topic. */
     public ClusterView(KafkaAccess kafka) {
         var tail = EventTail.following(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
-        tail.drain((_, _, read) -> accept(read));
+        try {
+            tail.drain((_, _, read) -> accept(read));
+        } catch (RuntimeException e) {
+            tail.closeIdle(); // A server retries for as long as the brokers are away.
+            throw e;
+        }
         thread.wakeWith(tail::close);
         thread.start(() -> tail.run((_, _, read) -> accept(read)));
     }
