@@ -2,6 +2,9 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskHealth;
@@ -25,6 +28,15 @@ class ClusterStatusReaderTest {
             DiskHealth counted, DiskHealth now, boolean isRecounting, boolean isBehind) {
         var count = new ClusterStatusReader.Count(List.of(), isRecounting, 0, map(counted));
         assertThat(count.isBehind(map(now))).isEqualTo(isBehind);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 700", "true,"})
+    void theBacklogOfReencodingIsUnknownDuringARecount(boolean isRecounting, Long bytes) {
+        var wide = new ChunkCount(ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 700, List.of());
+        ClusterMap oneDisk = map(DiskHealth.HEALTHY);
+        var count = new ClusterStatusReader.Count(List.of(wide), isRecounting, 0, oneDisk);
+        assertThat(count.outdatedBytes(oneDisk).orElse(null)).isEqualTo(bytes);
     }
 
     private static ClusterMap map(DiskHealth health) {

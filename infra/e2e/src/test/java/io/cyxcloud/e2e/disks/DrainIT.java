@@ -1,7 +1,12 @@
 package io.cyxcloud.e2e.disks;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import software.amazon.awssdk.services.s3.model.Transition;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
+import java.time.Instant;
+import java.time.Duration;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
@@ -59,6 +64,16 @@ class DrainIT {
 
             Set<ChunkId> original = chunkEvents.placed("STANDARD");
             chunkEvents.await(original, "fully redundant", ChunkComplete.class::isInstance);
+
+            // LOCAL does not fit, so this transition stays due.
+            LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(f -> f.prefix("compact/"))
+                    .transitions(Transition.builder().date(Instant.parse("2020-01-01T00:00:00Z")).storageClass("LOCAL").build()).build();
+            objects.client().putBucketLifecycleConfiguration(b -> b.bucket(objects.name()).lifecycleConfiguration(c -> c.rules(rule))).join();
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                var backlogs = new StatusCommandRunner(cluster).fetch().path("backlogs");
+                assertThat(backlogs.at("/lifecycle/amount").asLong(-1)).isOne();
+                assertThat(backlogs.at("/reencoding/amount").asLong(-1)).isNotNegative();
+            });
 
             String victim =
                     chunkEvents.placements("COMPACT").getFirst().disks().stream()
