@@ -145,7 +145,7 @@ public final class RepairService implements AutoCloseable {
             var reencoder =
                     new Reencoder(
                             config.reencode(),
-config.reencodingsInFlightMax(),
+                            config.reencodingsInFlightMax(),
                             metadata,
                             new StreamReencoder(
                                     metadata, copier, events, config.reencode().keepOldMs()),

@@ -69,8 +69,11 @@ public final class LogReader implements AutoCloseable {
         this(consumer, null, System::nanoTime);
     }
 
-    LogReader(Consumer<byte[], byte[]> consumer, @Nullable ArchiveFallback fallback, LongSupplier clockNs) {
-this.clockNs = clockNs;
+    LogReader(
+            Consumer<byte[], byte[]> consumer,
+            @Nullable ArchiveFallback fallback,
+            LongSupplier clockNs) {
+        this.clockNs = clockNs;
         this.consumer = consumer;
         this.fallback = fallback;
     }
@@ -94,7 +97,8 @@ this.clockNs = clockNs;
                         consumer,
                         kafka.archive(),
                         name,
-                        reset == null ? ArchiveFallback.NONE : reset.toString()), System::nanoTime);
+                        reset == null ? ArchiveFallback.NONE : reset.toString()),
+                System::nanoTime);
     }
 
     /**
@@ -188,10 +192,11 @@ this.clockNs = clockNs;
         }
     }
 
-    /** Reads at least to the current end offsets. Reading can continue afterwards.
- *
- * @throws TimeoutException if no partition advances for a minute
- */
+    /**
+     * Reads at least to the current end offsets. Reading can continue afterwards.
+     *
+     * @throws TimeoutException if no partition advances for a minute
+     */
     public void catchUp(Sink sink) {
         Map<TopicPartition, Long> ends = endOffsets(assignment());
         LongSupplier behind =

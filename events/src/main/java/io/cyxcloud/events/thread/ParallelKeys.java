@@ -1,6 +1,5 @@
 package io.cyxcloud.events.thread;
 
-import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Works on several keys at a time. */

@@ -1,18 +1,18 @@
 package io.cyxcloud.events.log;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.common.errors.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import io.cyxcloud.events.topic.Topics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LogReaderTest {
@@ -45,7 +45,8 @@ class LogReaderTest {
             consumer.schedulePollTask(() -> {
                 long now = seconds.incrementAndGet();
                 if (now == 50 || now == 150) {
-                    consumer.addRecord(new ConsumerRecord<>("t", 0, now / 100, new byte[0], new byte[0]));
+                    consumer.addRecord(
+                            new ConsumerRecord<>("t", 0, now / 100, new byte[0], new byte[0]));
                 }
             });
         }
@@ -53,7 +54,8 @@ class LogReaderTest {
         try (var reader = new LogReader(consumer, null, () -> seconds.get() * 1_000_000_000)) {
             reader.seek(Map.of(partition, 0L));
             // A role repeats its start only after this type.
-            assertThatThrownBy(() -> reader.catchUp(read::add)).isInstanceOf(TimeoutException.class);
+            assertThatThrownBy(() -> reader.catchUp(read::add))
+                    .isInstanceOf(TimeoutException.class);
             assertThat(seconds).hasValue(111);
             reader.catchUp(read::add);
         }

@@ -2,17 +2,16 @@ package io.cyxcloud.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.cli.options.AdminJobs;
-import io.cyxcloud.cli.options.AdminOptions;
-import java.util.stream.IntStream;
-import io.cyxcloud.admin.api.None;
-import io.cyxcloud.admin.history.HistoryApi;
-import io.cyxcloud.admin.purge.PurgeApi;
-import io.cyxcloud.admin.cluster.ClusterApi;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.cluster.ClusterApi;
+import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.purge.PurgeApi;
+import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,8 @@ class AdminCommandsTest {
         serve(JobApi.OUTPUT, new JobApi.Output(job(JobState.FINISHED), List.of()), 503);
         var options = CommandLine.populateCommand(new AdminOptions(), endpointOption());
         try (var client = options.open("job")) {
-            assertThat(AdminJobs.follow(client, job(JobState.RUNNING), _ -> {}).state()).isEqualTo(JobState.FINISHED);
+            assertThat(AdminJobs.follow(client, job(JobState.RUNNING), _ -> {}).state())
+                    .isEqualTo(JobState.FINISHED);
         }
     }
 
@@ -78,7 +79,16 @@ class AdminCommandsTest {
     void aDrainIsFollowedThroughOutages() throws IOException {
         var member = new ClusterApi.MemberState(List.of("m1-d1"), true, false);
         serve(ClusterApi.DRAIN_MACHINE, member);
-        serve(ClusterApi.DISK, new ClusterApi.DiskDetail(Json.MAPPER.createObjectNode(), "", ClusterApi.DrainState.REMOVED, true, "", ""), 503);
+        serve(
+                ClusterApi.DISK,
+                new ClusterApi.DiskDetail(
+                        Json.MAPPER.createObjectNode(),
+                        "",
+                        ClusterApi.DrainState.REMOVED,
+                        true,
+                        "",
+                        ""),
+                503);
         serve(ClusterApi.MACHINE, member, 503);
         assertThat(run("machine drain m1")).as("%s", err).isZero();
         assertThat(err.toString()).contains("waiting up to 5 minutes", "responds again");
@@ -92,7 +102,8 @@ class AdminCommandsTest {
         serve(HistoryApi.TRIM, new HistoryApi.Window(0, 0));
         serve(HistoryApi.SPACE, new HistoryApi.Space(0, 0, 0, 1), 200, 503, 403);
         assertThat(run(command)).isOne();
-        assertThat(err.toString()).containsSubsequence("waiting up to 5 minutes", "HTTP 503", "HTTP 403");
+        assertThat(err.toString())
+                .containsSubsequence("waiting up to 5 minutes", "HTTP 503", "HTTP 403");
     }
 
     private static JobApi.Job job(JobState state) {
@@ -104,10 +115,13 @@ class AdminCommandsTest {
         return run("job cancel " + ID);
     }
 
-    private void serve(Endpoint<?, ?> endpoint, Record response, int... firstStatuses) throws IOException {
+    private void serve(Endpoint<?, ?> endpoint, Record response, int... firstStatuses)
+            throws IOException {
         byte[] body = Json.MAPPER.writeValueAsBytes(response);
         var statuses = IntStream.of(firstStatuses).iterator();
-        server.createContext(Endpoint.PREFIX + endpoint.path(), call -> respond(call, statuses.hasNext() ? statuses.nextInt() : 200, body));
+        server.createContext(
+                Endpoint.PREFIX + endpoint.path(),
+                call -> respond(call, statuses.hasNext() ? statuses.nextInt() : 200, body));
     }
 
     private String endpointOption() {

@@ -1,8 +1,7 @@
 package io.cyxcloud.repair.reencode;
 
-import java.io.IOException;
-import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.disk.Heartbeat;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
@@ -20,6 +19,7 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import io.cyxcloud.repair.core.reencode.ReencodeSchedule.Outcome;
 import io.cyxcloud.repair.core.reencode.ReencodeSpace;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One pass over the streams in outdated schemes, the least redundant scheme first. It re-encodes
- * several streams at a time, within one rate. System files are left to the checkpoint leader, because their scheme is
- * part of their id. Its monitor guards the mutable fields.
+ * several streams at a time, within one rate. System files are left to the checkpoint leader,
+ * because their scheme is part of their id. Its monitor guards the mutable fields.
  */
 final class ReencodePass {
     private static final Logger LOG = LoggerFactory.getLogger(ReencodePass.class);
@@ -46,7 +46,7 @@ final class ReencodePass {
      */
     record Sources(
             ReencodeLimits limits,
-int streamsInFlightMax,
+            int streamsInFlightMax,
             Metadata metadata,
             Streams streams,
             Supplier<ClusterMap> map,
@@ -119,7 +119,10 @@ int streamsInFlightMax,
             long startNanos = System.nanoTime();
             CodedStreamsResponse page = metadata.streamsCodedAs(partition, coding, cursor);
             TimeUnit.NANOSECONDS.sleep(System.nanoTime() - startNanos); // The fold needs time too.
-            ParallelKeys.drain(page.streams(), sources.streamsInFlightMax(), stream -> reencode(stream, target));
+            ParallelKeys.drain(
+                    page.streams(),
+                    sources.streamsInFlightMax(),
+                    stream -> reencode(stream, target));
             cursor = page.next();
         } while (cursor.size() > 0 && reserve(target, 0));
     }
@@ -128,7 +131,10 @@ int streamsInFlightMax,
         var admission = new Admission(target);
         boolean isStored = false;
         try {
-            isStored = !SystemBucket.owns(stream) && reserve(target, 0) && sources.streams().reencode(stream, target, admission);
+            isStored =
+                    !SystemBucket.owns(stream)
+                            && reserve(target, 0)
+                            && sources.streams().reencode(stream, target, admission);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while re-encoding");
@@ -151,7 +157,10 @@ int streamsInFlightMax,
     private synchronized boolean reserve(StorageClass target, long dataBytes) {
         Optional<DiskId> tight =
                 ReencodeSpace.tightDisk(
-                        sources.map().get(), sources.heartbeats(), target, reservedBytes + dataBytes);
+                        sources.map().get(),
+                        sources.heartbeats(),
+                        target,
+                        reservedBytes + dataBytes);
         tight.ifPresentOrElse(disk -> tightDisk = disk, () -> reservedBytes += dataBytes);
         return tight.isEmpty();
     }
@@ -169,7 +178,7 @@ int streamsInFlightMax,
 
     private final class Admission implements StreamReencoder.Admission {
         private final StorageClass target;
-private long heldBytes;
+        private long heldBytes;
 
         Admission(StorageClass target) {
             this.target = target;

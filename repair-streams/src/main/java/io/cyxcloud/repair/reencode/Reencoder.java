@@ -1,6 +1,5 @@
 package io.cyxcloud.repair.reencode;
 
-import java.io.IOException;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
@@ -9,6 +8,7 @@ import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import io.cyxcloud.repair.core.reencode.ReencodeLimits;
 import io.cyxcloud.repair.core.reencode.ReencodeSchedule;
 import io.cyxcloud.repair.core.reencode.ReencodeSchedule.Outcome;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Map;
@@ -44,13 +44,20 @@ public final class Reencoder implements AutoCloseable {
      */
     public Reencoder(
             ReencodeLimits limits,
-int streamsInFlightMax,
+            int streamsInFlightMax,
             Metadata metadata,
             StreamReencoder streams,
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle) {
         this.sources =
-                new ReencodePass.Sources(limits, streamsInFlightMax, metadata, streams::reencode, map, throttle, heartbeats);
+                new ReencodePass.Sources(
+                        limits,
+                        streamsInFlightMax,
+                        metadata,
+                        streams::reencode,
+                        map,
+                        throttle,
+                        heartbeats);
         this.schedule = new ReencodeSchedule(limits.afterMs());
     }
 

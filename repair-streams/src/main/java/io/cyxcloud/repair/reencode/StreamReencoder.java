@@ -64,7 +64,8 @@ public final class StreamReencoder {
         GenerationsResponse state = metadata.generations(stream);
         List<ChunkLocation> from = locate(stream, state);
         if (from.isEmpty()
-                || !admission.reserveSpace(from.stream().mapToLong(ChunkLocation::lengthBytes).sum())) {
+                || !admission.reserveSpace(
+                        from.stream().mapToLong(ChunkLocation::lengthBytes).sum())) {
             return false;
         }
         // A claim deletes other generations. After a restore of an old log, one may be the only

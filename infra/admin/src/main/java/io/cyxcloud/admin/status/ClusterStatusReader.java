@@ -126,7 +126,9 @@ public final class ClusterStatusReader implements AutoCloseable {
 
     record Count(List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
         Optional<Long> outdatedBytes(ClusterMap now) {
-            return recounting ? Optional.empty() : Optional.of(StoredSchemes.of(now, chunks).bytesLeft());
+            return recounting
+                    ? Optional.empty()
+                    : Optional.of(StoredSchemes.of(now, chunks).bytesLeft());
         }
 
         /** A disk may have gone down since the count began. */
@@ -363,7 +365,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                                         ? map.last().map(_ -> 0L)
                                         : await(drains.start(), endNs).flatMap(bytes -> bytes);
                         case CHECKPOINT -> checkpoints.last().map(CheckpointStatus::overdueBytes);
-case REENCODING -> count.flatMap(one -> one.outdatedBytes(nodes.map()));
+                        case REENCODING -> count.flatMap(one -> one.outdatedBytes(nodes.map()));
                         case LIFECYCLE, PACKING, GARBAGE, REPLICATION ->
                                 await(Objects.requireNonNull(reads.get(kind)), endNs);
                     };

@@ -3,10 +3,9 @@ package io.cyxcloud.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Map;
 import io.cyxcloud.admin.api.OutageWait;
-import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.value.AdminState;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
@@ -18,6 +17,7 @@ import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -2,15 +2,15 @@ package io.cyxcloud.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.placement.api.query.ChunkCoding;
-import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
+import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.placement.api.query.ChunkCoding;
+import io.cyxcloud.placement.api.query.ChunkCount;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +33,9 @@ class ClusterStatusReaderTest {
     @ParameterizedTest
     @CsvSource({"false, 700", "true,"})
     void theBacklogOfReencodingIsUnknownDuringARecount(boolean isRecounting, Long bytes) {
-        var wide = new ChunkCount(ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 700, List.of());
+        var wide =
+                new ChunkCount(
+                        ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 700, List.of());
         ClusterMap oneDisk = map(DiskHealth.HEALTHY);
         var count = new ClusterStatusReader.Count(List.of(wide), isRecounting, 0, oneDisk);
         assertThat(count.outdatedBytes(oneDisk).orElse(null)).isEqualTo(bytes);

@@ -303,7 +303,8 @@ public final class MachineCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         ClusterApi.MemberName request = new ClusterApi.MemberName(name);
         var outage = new OutageWait(line -> Terminal.note(spec, line));
-        ClusterApi.MemberState member = outage.retry(() -> client.call(ClusterApi.MACHINE, request));
+        ClusterApi.MemberState member =
+                outage.retry(() -> client.call(ClusterApi.MACHINE, request));
         if (member.holdsLog()) {
             Terminal.write(spec, "waiting for the log replicas to move\n");
         }

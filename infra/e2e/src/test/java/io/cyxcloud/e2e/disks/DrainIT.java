@@ -1,12 +1,8 @@
 package io.cyxcloud.e2e.disks;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import software.amazon.awssdk.services.s3.model.Transition;
-import software.amazon.awssdk.services.s3.model.LifecycleRule;
-import java.time.Instant;
-import java.time.Duration;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.ChunkId;
@@ -15,6 +11,8 @@ import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,7 +21,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.Transition;
 
 /**
  * Drains a disk with the CLI, pulls it, and checks that no redundancy is lost. Thirteen disks are
@@ -66,14 +66,26 @@ class DrainIT {
             chunkEvents.await(original, "fully redundant", ChunkComplete.class::isInstance);
 
             // LOCAL does not fit, so this transition stays due.
-            LifecycleRule rule = LifecycleRule.builder().status("Enabled").filter(f -> f.prefix("compact/"))
-                    .transitions(Transition.builder().date(Instant.parse("2020-01-01T00:00:00Z")).storageClass("LOCAL").build()).build();
-            objects.client().putBucketLifecycleConfiguration(b -> b.bucket(objects.name()).lifecycleConfiguration(c -> c.rules(rule))).join();
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                var backlogs = new StatusCommandRunner(cluster).fetch().path("backlogs");
-                assertThat(backlogs.at("/lifecycle/amount").asLong(-1)).isOne();
-                assertThat(backlogs.at("/reencoding/amount").asLong(-1)).isNotNegative();
-            });
+            LifecycleRule rule =
+                    LifecycleRule.builder()
+                            .status("Enabled")
+                            .filter(f -> f.prefix("compact/"))
+                            .transitions(
+                                    Transition.builder()
+                                            .date(Instant.parse("2020-01-01T00:00:00Z"))
+                                            .storageClass("LOCAL")
+                                            .build())
+                            .build();
+            objects.client()
+                    .putBucketLifecycleConfiguration(b ->
+                            b.bucket(objects.name()).lifecycleConfiguration(c -> c.rules(rule)))
+                    .join();
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> {
+                        var backlogs = new StatusCommandRunner(cluster).fetch().path("backlogs");
+                        assertThat(backlogs.at("/lifecycle/amount").asLong(-1)).isOne();
+                        assertThat(backlogs.at("/reencoding/amount").asLong(-1)).isNotNegative();
+                    });
 
             String victim =
                     chunkEvents.placements("COMPACT").getFirst().disks().stream()

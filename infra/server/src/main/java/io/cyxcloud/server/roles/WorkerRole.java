@@ -138,8 +138,7 @@ final class WorkerRole {
             case REWRAP -> JobType.finite(1, run -> new KeyRewrap(cluster, run));
             case PACKING ->
                     BuiltInJob.type(
-                            packer.packing(
-                                    meters.packed(), budgetBytes),
+                            packer.packing(meters.packed(), budgetBytes),
                             packing.every(),
                             metadata,
                             clock);

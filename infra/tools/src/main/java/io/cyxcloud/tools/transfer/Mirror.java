@@ -1,10 +1,10 @@
 package io.cyxcloud.tools.transfer;
 
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
-import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.ScratchCodec;

@@ -1,7 +1,5 @@
 package io.cyxcloud.placement.lifecycle;
 
-import java.util.concurrent.Executors;
-import java.util.Set;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -20,9 +18,11 @@ import io.cyxcloud.placement.topology.ServedPartitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -34,9 +34,12 @@ import org.slf4j.LoggerFactory;
  * Periodically scans the locally served object partitions for versions and uploads that lifecycle
  * rules expire, and appends a command for each. The partition decides each command by its own rules
  * and log time. A wrong local clock or a former owner therefore causes only commands without
- * effect. 
+ * effect.
  *
- * <p>Each partition has a thread. If requests compete, all of them together work a fifth of the time. Beyond that, each write under lifecycle rules pays for as many expirations as it may lead to. These queue with the next writes, which therefore cannot outrun them. The size of a backlog has no effect on writers.
+ * <p>Each partition has a thread. If requests compete, all of them together work a fifth of the
+ * time. Beyond that, each write under lifecycle rules pays for as many expirations as it may lead
+ * to. These queue with the next writes, which therefore cannot outrun them. The size of a backlog
+ * has no effect on writers.
  */
 public final class LifecycleSweep implements AutoCloseable {
     private static final int IDLE_TO_WORK_RATIO = 4;
@@ -96,8 +99,11 @@ public final class LifecycleSweep implements AutoCloseable {
             Set<Integer> partitions = served.applied(MetadataTable.OBJECTS).keySet();
             int restFactor = IDLE_TO_WORK_RATIO * partitions.size();
             // A virtual thread would keep its carrier from requests while RocksDB reads.
-            try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("lifecycle").factory())) {
-                partitions.forEach(partition -> threads.execute(() -> sweep(partition, restFactor)));
+            try (var threads =
+                    Executors.newThreadPerTaskExecutor(
+                            Thread.ofPlatform().daemon().name("lifecycle").factory())) {
+                partitions.forEach(
+                        partition -> threads.execute(() -> sweep(partition, restFactor)));
             }
         } while (thread.pause(isIndexing ? Duration.ZERO : interval));
     }
@@ -134,7 +140,8 @@ public final class LifecycleSweep implements AutoCloseable {
         }
     }
 
-    private void expire(ObjectView view, int restFactor) throws InterruptedException, ExecutionException, TimeoutException {
+    private void expire(ObjectView view, int restFactor)
+            throws InterruptedException, ExecutionException, TimeoutException {
         LifecycleScan scan = view.lifecycleScan();
         long spent = view.futureExpirations().sum();
         long resumeNs = System.nanoTime();

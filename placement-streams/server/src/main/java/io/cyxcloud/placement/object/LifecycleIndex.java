@@ -1,13 +1,13 @@
 package io.cyxcloud.placement.object;
 
-import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.StartUpload;
-import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.lifecycle.core.Expirations;

@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.object;
 
-import java.util.concurrent.atomic.LongAdder;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.object.ObjectBody;
@@ -64,6 +63,7 @@ import io.cyxcloud.placement.store.Rows;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,13 +3,6 @@ package io.cyxcloud.placement.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
@@ -23,6 +16,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.RequestOrigin;
@@ -35,11 +29,17 @@ import io.cyxcloud.placement.model.SimulatedPlacement;
 import io.cyxcloud.placement.object.core.Given;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LifecycleSweepTest {
     private static final int OBJECTS = 1_600; // more than one slice per partition
@@ -97,8 +97,10 @@ class LifecycleSweepTest {
 
     @ParameterizedTest
     @CsvSource({"0, 6, 7", "10, 2, 2"})
-    void onlyWritesEnlargeTheBatches(int writesPerExpiration, int batchesMin, int batchesMax) throws Exception {
-        try (var metadata = new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+    void onlyWritesEnlargeTheBatches(int writesPerExpiration, int batchesMin, int batchesMax)
+            throws Exception {
+        try (var metadata =
+                new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
             fill(metadata);
             var _ = metadata.execute(lifecycle());
             var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
@@ -108,17 +110,25 @@ class LifecycleSweepTest {
             var left = new CountDownLatch(OBJECTS * 3 / 4);
             Set<Long> batches = ConcurrentHashMap.newKeySet();
             Set<Thread> threads = ConcurrentHashMap.newKeySet();
-            CommandLog log = observedLog(sent -> {
-                if (sent instanceof ExpireVersion one) {
-                    threads.add(Thread.currentThread());
-                    if (RecordKeys.partition(RecordKeys.ofObject(one.bucket(), one.key()), 2) == 0) {
-                        view.futureExpirations().add(writesPerExpiration);
-                        batches.add(view.open().waitCount());
-                    }
-                    left.countDown();
-                }
-            });
-            try (var _ = LifecycleSweep.start(placement.served(), log, System::currentTimeMillis, Duration.ofDays(1))) {
+            CommandLog log =
+                    observedLog(sent -> {
+                        if (sent instanceof ExpireVersion one) {
+                            threads.add(Thread.currentThread());
+                            if (RecordKeys.partition(
+                                            RecordKeys.ofObject(one.bucket(), one.key()), 2)
+                                    == 0) {
+                                view.futureExpirations().add(writesPerExpiration);
+                                batches.add(view.open().waitCount());
+                            }
+                            left.countDown();
+                        }
+                    });
+            try (var _ =
+                    LifecycleSweep.start(
+                            placement.served(),
+                            log,
+                            System::currentTimeMillis,
+                            Duration.ofDays(1))) {
                 assertThat(left.await(1, TimeUnit.MINUTES)).isTrue();
             }
             assertThat(batches).hasSizeBetween(batchesMin, batchesMax);
@@ -127,29 +137,21 @@ class LifecycleSweepTest {
     }
 
     private static void fill(RoutedMetadata metadata) {
+        var _ =
+                metadata.execute(
+                        new CreateBucket(
+                                command(), "b", Given.BUCKET, "me", "", 1, false, 0, List.of()));
+        for (int i = 0; i < OBJECTS; i++) {
+            String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
             var _ =
                     metadata.execute(
-                            new CreateBucket(
+                            CommitObject.withoutAnnotations(
                                     command(),
-                                    "b",
                                     Given.BUCKET,
-                                    "me",
-                                    "",
-                                    1,
-                                    false,
-                                    0,
-                                    List.of()));
-            for (int i = 0; i < OBJECTS; i++) {
-                String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
-                var _ =
-                        metadata.execute(
-                                CommitObject.withoutAnnotations(
-                                        command(),
-                                        Given.BUCKET,
-                                        key,
-                                        Given.version(i, 1),
-                                        new Always()));
-            }
+                                    key,
+                                    Given.version(i, 1),
+                                    new Always()));
+        }
     }
 
     private CommandLog observedLog(Consumer<Object> onAppend) {

@@ -1,9 +1,9 @@
 package io.cyxcloud.jobs.copy;
 
-import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.checksum.RunningChecksum;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.ResponseStream;

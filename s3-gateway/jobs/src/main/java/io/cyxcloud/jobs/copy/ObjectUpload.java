@@ -2,9 +2,9 @@ package io.cyxcloud.jobs.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.lock.core.LockParser;

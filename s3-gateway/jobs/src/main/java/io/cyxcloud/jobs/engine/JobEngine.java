@@ -40,7 +40,8 @@ public final class JobEngine implements AutoCloseable {
     private static final int JOBS_PER_POLL = 500;
 
     /** The kinds that copy data, and of which one worker may run any number. */
-    private static final Set<JobKind> SPREAD = Set.of(JobKind.PACKING, JobKind.TRANSITIONS, JobKind.REPLICATION);
+    private static final Set<JobKind> SPREAD =
+            Set.of(JobKind.PACKING, JobKind.TRANSITIONS, JobKind.REPLICATION);
 
     /** Since when a job of another worker has had a revision, and whether it had work then. */
     private record Sighting(CommandId revision, long sinceNs, boolean hadWork) {}

@@ -1,7 +1,7 @@
 package io.cyxcloud.jobs.migration;
 
-import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.events.thread.ParallelKeys;
+import io.cyxcloud.events.value.ObjectName;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.io.IOException;
 import java.io.InterruptedIOException;

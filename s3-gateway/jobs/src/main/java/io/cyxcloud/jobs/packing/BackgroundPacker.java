@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import java.util.OptionalInt;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.DoubleSupplier;
@@ -67,7 +67,10 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
     }
 
     private int slotCount(long budgetBytes) {
-        return Math.clamp(budgetBytes / config.packBytesMax() / PACKS_PER_PASS, 1, 2 * ResourceBudget.ofProcess().cores());
+        return Math.clamp(
+                budgetBytes / config.packBytesMax() / PACKS_PER_PASS,
+                1,
+                2 * ResourceBudget.ofProcess().cores());
     }
 
     private boolean hasWork(Metadata metadata) {
@@ -76,8 +79,10 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
     }
 
     private PartitionJobs jobs(Metadata metadata) {
-        return new PartitionJobs(JobKind.PACKING,
-                metadata, partition -> PackingPass.isBusy(config, metadata, partition));
+        return new PartitionJobs(
+                JobKind.PACKING,
+                metadata,
+                partition -> PackingPass.isBusy(config, metadata, partition));
     }
 
     private BuiltInJob.Task packing(
@@ -124,12 +129,14 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
     }
 
     /** Like {@link #packing}, for transitions. The budget limits this worker's copies. */
-    public Function<String, BuiltInJob.Task> transitions(PackerCounts totals, long budgetBytes, DoubleSupplier throttle) {
+    public Function<String, BuiltInJob.Task> transitions(
+            PackerCounts totals, long budgetBytes, DoubleSupplier throttle) {
         var slots = new TransitionSlots(slotCount(budgetBytes), throttle);
         return id -> transitions(totals.share(), slots, PartitionJobs.partitionOf(id));
     }
 
-    private BuiltInJob.Task transitions(PackerCounts counts, TransitionSlots slots, OptionalInt partition) {
+    private BuiltInJob.Task transitions(
+            PackerCounts counts, TransitionSlots slots, OptionalInt partition) {
         return new BuiltInJob.Task() {
             @Override
             public boolean hasWork(Metadata metadata, long doneMs) {
@@ -147,7 +154,8 @@ public record BackgroundPacker(PackerConfig config, Supplier<DataPath> path) {
                                                 path.get().copier(),
                                                 buckets,
                                                 counts,
-                                                slots).run(partition);
+                                                slots)
+                                        .run(partition);
                 long moved = attempt("lifecycle transitions", pass, fenced, counts);
                 return new Outcome(moved, 0, false, counts.takeFailure());
             }

@@ -1,6 +1,5 @@
 package io.cyxcloud.jobs.packing;
 
-import java.util.OptionalInt;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.jobs.engine.BuiltInJob;
@@ -9,21 +8,24 @@ import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.Metadata;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Divides packing or transitions among jobs. The main job serves all quiet partitions, so that a trickle of
- * objects shares one pack. It gives each busy partition a job of its own, which any worker may
- * take. Only the main job creates and removes these, so two jobs rarely move the same version. A
- * number stands for an object partition and a chunk partition. Blocking and thread-safe.
+ * Divides packing or transitions among jobs. The main job serves all quiet partitions, so that a
+ * trickle of objects shares one pack. It gives each busy partition a job of its own, which any
+ * worker may take. Only the main job creates and removes these, so two jobs rarely move the same
+ * version. A number stands for an object partition and a chunk partition. Blocking and thread-safe.
  */
 record PartitionJobs(JobKind kind, Metadata metadata, IntPredicate isBusy) {
     /** Returns the partition of a job; empty for the main job. */
     static OptionalInt partitionOf(String id) {
         int slash = id.indexOf('/');
-        return slash < 0 ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id.substring(slash + 1)));
+        return slash < 0
+                ? OptionalInt.empty()
+                : OptionalInt.of(Integer.parseInt(id.substring(slash + 1)));
     }
 
     private String idPrefix() {

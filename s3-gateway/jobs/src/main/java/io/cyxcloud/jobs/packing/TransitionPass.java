@@ -1,10 +1,7 @@
 package io.cyxcloud.jobs.packing;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.OptionalInt;
-import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -37,15 +34,15 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * then changes both location and name, so a crash leaves at most a copy that nothing refers to. The
  * pass holds one page of versions, whose packs and streams it copies in parallel.
  *
- * <p>The {@link PartitionJobs job of a partition} moves only streams. A pack has members in many partitions, whose jobs would all copy it.
+ * <p>The {@link PartitionJobs job of a partition} moves only streams. A pack has members in many
+ * partitions, whose jobs would all copy it.
  */
 final class TransitionPass {
     /** Reads and writes packs, as {@link PackStore} does. */
@@ -149,14 +147,16 @@ final class TransitionPass {
         if (own.isPresent()) {
             return isBusy(metadata, own.getAsInt());
         }
-        return jobs(metadata).exist() || IntStream.range(0, metadata.objectPartitions())
-                .mapToObj(partition ->
-                        metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY))
-                .anyMatch(page -> !page.versions().isEmpty() || page.next().size() > 0);
+        return jobs(metadata).exist()
+                || IntStream.range(0, metadata.objectPartitions())
+                        .mapToObj(partition ->
+                                metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY))
+                        .anyMatch(page -> !page.versions().isEmpty() || page.next().size() > 0);
     }
 
     private static PartitionJobs jobs(Metadata metadata) {
-        return new PartitionJobs(JobKind.TRANSITIONS, metadata, partition -> isBusy(metadata, partition));
+        return new PartitionJobs(
+                JobKind.TRANSITIONS, metadata, partition -> isBusy(metadata, partition));
     }
 
     private static boolean isBusy(Metadata metadata, int partition) {
@@ -164,7 +164,8 @@ final class TransitionPass {
             return false;
         }
         var page = metadata.dueTransitions(partition, metadata.logMs(), Bytes.EMPTY);
-        return page.next().size() > 0 && page.versions().stream().anyMatch(TransitionPass::isStreamed);
+        return page.next().size() > 0
+                && page.versions().stream().anyMatch(TransitionPass::isStreamed);
     }
 
     private static boolean isStreamed(StoredVersion stored) {
@@ -188,7 +189,8 @@ final class TransitionPass {
         Bytes cursor = Bytes.EMPTY;
         do {
             long beganNanos = System.nanoTime();
-            StoredVersionsResponse page = metadata.dueTransitions(partition, metadata.logMs(), cursor);
+            StoredVersionsResponse page =
+                    metadata.dueTransitions(partition, metadata.logMs(), cursor);
             cursor = page.next();
             process(moves(page.versions().stream().filter(isOwn).toList()));
             slots.pause(beganNanos);
@@ -223,7 +225,8 @@ final class TransitionPass {
                             case Inline body when isInPlace(move) ->
                                     renames.add(move.to(body.withoutCiphertext()));
                             case ObjectBody body when isInPlace(move) -> renames.add(move.to(body));
-                            case Inline body -> pack(inline, move, body.key(), body.ciphertext().toArray());
+                            case Inline body ->
+                                    pack(inline, move, body.key(), body.ciphertext().toArray());
                             case Packed body ->
                                     byPack.computeIfAbsent(body.pack(), _ -> new ArrayList<>())
                                             .add(move);
@@ -233,8 +236,15 @@ final class TransitionPass {
         }
         flush(inline);
         commit(renames);
-        slots.forEach(byPack.entrySet(), pack -> attempt(pack.getValue().getFirst(), () -> repack(pack.getKey(), pack.getValue())));
-        slots.forEach(streamed.entrySet(), one -> attempt(one.getKey(), () -> copy(one.getKey(), one.getValue())));
+        slots.forEach(
+                byPack.entrySet(),
+                pack ->
+                        attempt(
+                                pack.getValue().getFirst(),
+                                () -> repack(pack.getKey(), pack.getValue())));
+        slots.forEach(
+                streamed.entrySet(),
+                one -> attempt(one.getKey(), () -> copy(one.getKey(), one.getValue())));
     }
 
     /** Looks at the stored bytes, because the mapping may have changed since they were written. */
@@ -261,9 +271,14 @@ final class TransitionPass {
         }
         long beganNanos = System.nanoTime();
         Map<VersionId, Move> members = new LinkedHashMap<>();
-        moves(metadata.packMembers(List.of(pack))).forEach(move -> members.put(move.version().id(), move));
+        moves(metadata.packMembers(List.of(pack)))
+                .forEach(move -> members.put(move.version().id(), move));
         // The page may be older than PackStore.HOLD_MAX, so a purge would not wait for its copy.
-        found.forEach(move -> members.computeIfAbsent(move.version().id(), _ -> isCurrent(move) ? move : null));
+        for (Move move : found) {
+            if (!members.containsKey(move.version().id()) && isCurrent(move)) {
+                members.put(move.version().id(), move);
+            }
+        }
         List<Move> moves = members.values().stream().filter(move -> !isInPlace(move)).toList();
         if (moves.isEmpty()) {
             return;
@@ -278,7 +293,8 @@ final class TransitionPass {
         slots.pause(beganNanos);
     }
 
-    private void pack(Map<Target, PackBatch> batches, Move move, WrappedKey key, byte[] ciphertext) throws IOException {
+    private void pack(Map<Target, PackBatch> batches, Move move, WrappedKey key, byte[] ciphertext)
+            throws IOException {
         if (isBlocked(move)) {
             return;
         }
@@ -320,7 +336,7 @@ final class TransitionPass {
                         sizeBytes -> {
                             counts.bytes().add(sizeBytes);
                             slots.pause(beganNanos[0]);
-beganNanos[0] = System.nanoTime();
+                            beganNanos[0] = System.nanoTime();
                         });
         if (!isCurrent(move)) {
             copier.abandon(copy); // The version may have been purged, so its copy must not linger.
@@ -334,7 +350,10 @@ beganNanos[0] = System.nanoTime();
     private boolean isCurrent(Move move) {
         StoredVersion stored = move.stored();
         ObjectRow now = metadata.find(stored.bucket(), stored.key(), stored.row().name()).row();
-        return now != null && now.id().equals(stored.row().id()) && Objects.equals(now.version().body().firstStream(), move.version().body().firstStream());
+        return now != null
+                && now.id().equals(stored.row().id())
+                && Objects.equals(
+                        now.version().body().firstStream(), move.version().body().firstStream());
     }
 
     private void commit(List<RelocateData> commands) {

@@ -26,15 +26,18 @@ final class TransitionSlots {
 
     /** Runs copies in parallel. Each takes more slots while requests are slow. */
     <T> void forEach(Collection<T> items, ParallelKeys.Step<T> copy) throws IOException {
-        ParallelKeys.drain(items, count, item -> {
-            int taken = Math.clamp(Math.round(1 / throttle.getAsDouble()), 1, count);
-            ParallelKeys.acquire(free, taken);
-            try {
-                copy.run(item);
-            } finally {
-                free.release(taken);
-            }
-        });
+        ParallelKeys.drain(
+                items,
+                count,
+                item -> {
+                    int taken = Math.clamp(Math.round(1 / throttle.getAsDouble()), 1, count);
+                    ParallelKeys.acquire(free, taken);
+                    try {
+                        copy.run(item);
+                    } finally {
+                        free.release(taken);
+                    }
+                });
     }
 
     /** Leaves up to half of the time to client requests. */
@@ -45,7 +48,8 @@ final class TransitionSlots {
     /** Pauses after work that began at a {@link System#nanoTime}. */
     void pause(long beganNanos) throws InterruptedIOException {
         try {
-            TimeUnit.NANOSECONDS.sleep(pauseNanos(System.nanoTime() - beganNanos, throttle.getAsDouble()));
+            TimeUnit.NANOSECONDS.sleep(
+                    pauseNanos(System.nanoTime() - beganNanos, throttle.getAsDouble()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted between transitions");

@@ -262,7 +262,12 @@ final class BucketReplication implements JobWork {
         VersionPage page =
                 metadata.versions(
                         new VersionsQuery(
-                                bucket.bucket(), "", "", scan.after(), null, worker.pageVersions()));
+                                bucket.bucket(),
+                                "",
+                                "",
+                                scan.after(),
+                                null,
+                                worker.pageVersions()));
         // The next page starts after the last key, which may have more versions than are listed.
         List<String> due =
                 page.entries().stream()

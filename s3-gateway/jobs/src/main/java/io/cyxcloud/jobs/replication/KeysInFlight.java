@@ -2,7 +2,6 @@ package io.cyxcloud.jobs.replication;
 
 import io.cyxcloud.events.thread.ParallelKeys;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,15 +3,6 @@ package io.cyxcloud.jobs.packing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
-import java.util.OptionalInt;
-import io.cyxcloud.events.job.JobRow;
-import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.Lifecycle;
@@ -19,6 +10,7 @@ import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleTransition;
 import io.cyxcloud.events.bucket.TransitionMinimum;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -50,6 +42,7 @@ import io.cyxcloud.ingest.api.StreamCopier;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.pack.PackEntry;
 import io.cyxcloud.ingest.pack.PackStore;
+import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.BucketState;
@@ -61,11 +54,17 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -232,20 +231,22 @@ class TransitionPassTest {
 
     @ParameterizedTest
     @CsvSource({"1, 4, false", "1, 4, true", "0.5, 2, false", "0.1, 1, true"})
-    void copiesUseTheSlotsThatRequestsLeave(double fraction, int expected, boolean isPacked) throws IOException {
+    void copiesUseTheSlotsThatRequestsLeave(double fraction, int expected, boolean isPacked)
+            throws IOException {
         IntStream.range(0, 20).forEach(i -> put("k" + i, isPacked ? packed() : parts()));
         transitionTo("GLACIER");
         slots = new TransitionSlots(4, () -> fraction);
         var running = new AtomicInteger();
         var peak = new AtomicInteger();
         var reached = new CompletableFuture<Boolean>().orTimeout(1, TimeUnit.MINUTES);
-        path.afterCopy = () -> {
-            if (peak.accumulateAndGet(running.incrementAndGet(), Math::max) >= expected) {
-                reached.complete(true);
-            }
-            reached.join();
-            running.decrementAndGet();
-        };
+        path.afterCopy =
+                () -> {
+                    if (peak.accumulateAndGet(running.incrementAndGet(), Math::max) >= expected) {
+                        reached.complete(true);
+                    }
+                    reached.join();
+                    running.decrementAndGet();
+                };
 
         run();
 
@@ -276,7 +277,9 @@ class TransitionPassTest {
     }
 
     private void purge(String key) {
-        metadata.execute(new PurgeObject(id(), BUCKET, key, null, "test", false, RequestOrigin.UNKNOWN, List.of()));
+        metadata.execute(
+                new PurgeObject(
+                        id(), BUCKET, key, null, "test", false, RequestOrigin.UNKNOWN, List.of()));
     }
 
     private void run() throws IOException {
@@ -287,7 +290,8 @@ class TransitionPassTest {
         var bucket =
                 new BucketRow(
                         "bucket", BUCKET, "owner", "", 0, new BucketState.BucketActive(), id());
-        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, slots).run(partition);
+        new TransitionPass(CONFIG, metadata, path, path, Map.of(BUCKET, bucket), counts, slots)
+                .run(partition);
     }
 
     private void transitionTo(String name) {
@@ -327,14 +331,13 @@ class TransitionPassTest {
 
     private static Packed packed() {
         var label = new PackLabel(null, key(), 4, 0);
-        return
-                PackStore.bodies(
-                                new StreamId(UUID.randomUUID()),
-                                List.of(label),
-                                shape(StorageClass.STANDARD, 1),
-                                0)
-                        .getFirst();
-}
+        return PackStore.bodies(
+                        new StreamId(UUID.randomUUID()),
+                        List.of(label),
+                        shape(StorageClass.STANDARD, 1),
+                        0)
+                .getFirst();
+    }
 
     private Map<String, ObjectBody> putEveryKind() {
         return Map.of(
