@@ -170,10 +170,8 @@ final class GatewayRole {
         ShardClient disks = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
         awaitMetadata(metadata, context.startup());
-        var _ =
-                metadata
-                        .pinned(); // The first call reads the log, which no request should wait
-                                   // for.
+        // The first call reads the log, which no request should wait for.
+        var _ = metadata.pinned();
         if (config.net().transport() != Transport.QUIC) { // Idle QUIC connections close in seconds.
             parts.add(NetSection.connectAhead(disks, context));
         }
