@@ -4,15 +4,16 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.client.ShardClient;
+import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The data path's interface to the disks. Every future completes within the transport's timeouts
- * and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous and
- * thread-safe.
+ * and fails with a {@link ShardException}. Asynchronous and thread-safe.
  */
 public interface ShardTransport {
     /**
@@ -25,11 +26,28 @@ public interface ShardTransport {
     /** Starts streaming a shard of at most {@code lengthBytesMax} bytes. */
     ShardUpload open(DiskInfo disk, ShardId id, int lengthBytesMax);
 
-    /** Reads a checksum-verified range of a shard. The caller must release the buffer. */
+    /**
+     * Reads a checksum-verified range of a shard. The caller must release the buffer. If the caller
+     * cancels the future, the transport releases it; see {@link #cancellable}.
+     */
     CompletableFuture<ByteBuf> get(DiskInfo disk, ShardId id, int offset, int lengthBytes);
 
     /** Returns the size and hash that the disk recorded when it stored the shard. */
     CompletableFuture<ShardStat> stat(DiskInfo disk, ShardId id);
+
+    /** Returns a request's result, or releases it if the returned future was cancelled. */
+    static <T> CompletableFuture<T> cancellable(CompletableFuture<T> request) {
+        CompletableFuture<T> returned = new CompletableFuture<>();
+        var _ =
+                request.whenComplete((result, e) -> {
+                    if (e != null) {
+                        returned.completeExceptionally(ShardException.of(e));
+                    } else if (!returned.complete(result)) {
+                        ReferenceCountUtil.release(result);
+                    }
+                });
+        return returned;
+    }
 
     /**
      * Returns a transport that uses the shard protocol. The caller keeps ownership of the client.

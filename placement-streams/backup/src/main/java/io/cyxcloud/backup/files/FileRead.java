@@ -24,7 +24,6 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.protocol.ShardUpload;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -163,23 +162,15 @@ final class FileRead {
 
         /** The failure is recorded before the reader sees it. */
         private <T> CompletableFuture<T> observe(CompletableFuture<T> request) {
-            CompletableFuture<T> observed = new CompletableFuture<>();
-            var _ =
-                    request.whenComplete((result, e) -> {
-                        if (e == null) {
-                            if (!observed.complete(result)) {
-                                ReferenceCountUtil.release(result); // The reader cancelled it.
-                            }
-                            return;
-                        }
+            return ShardTransport.cancellable(
+                    request.exceptionally(e -> {
                         ShardException failure = ShardException.of(e);
                         if (failure.failure() != ShardFailure.NOT_FOUND
                                 && failure.failure() != ShardFailure.CORRUPT) {
                             outage = failure;
                         }
-                        observed.completeExceptionally(failure);
-                    });
-            return observed;
+                        throw failure;
+                    }));
         }
     }
 

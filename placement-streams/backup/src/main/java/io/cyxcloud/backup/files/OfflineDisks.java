@@ -51,6 +51,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Opens the stopped disks and exposes them to the data path as a {@link ShardTransport}.
@@ -283,9 +284,9 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
 
     @Override
     public CompletableFuture<ByteBuf> get(DiskInfo node, ShardId id, int offset, int lengthBytes) {
-        return CompletableFuture.supplyAsync(
-                () -> disk(node).read(id, offset, lengthBytes).extractRange(offset, lengthBytes),
-                readers);
+        Supplier<ByteBuf> read =
+                () -> disk(node).read(id, offset, lengthBytes).extractRange(offset, lengthBytes);
+        return ShardTransport.cancellable(CompletableFuture.supplyAsync(read, readers));
     }
 
     @Override
