@@ -1,6 +1,7 @@
 package io.cyxcloud.repair;
 
 import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.codec.RecoveryHeader;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RestartBackoff;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.streams.CloseOptions;
@@ -104,6 +106,7 @@ public final class RepairService implements AutoCloseable {
             RepairConfig config,
             KafkaAccess kafka,
             EventLog log,
+            LongSupplier recoveredMs,
             ChunkDirectory directory,
             Metadata metadata,
             Supplier<ClusterMap> map,
@@ -139,16 +142,22 @@ public final class RepairService implements AutoCloseable {
         streams.start();
         try {
             RepairAgent agent = new RepairAgent(kafka, work, config.repairsInFlightMax());
-            DataPathLog events = DataPathLog.of(log);
-            var copier =
-                    new ChunkReencoder(config.dataPath(), directory, transport, events, REPORTER);
+            Supplier<StreamReencoder> pinned =
+                    () -> {
+                        var events =
+                                DataPathLog.of(log, RecoveryHeader.of(recoveredMs.getAsLong()));
+                        var copier =
+                                new ChunkReencoder(
+                                        config.dataPath(), directory, transport, events, REPORTER);
+                        return new StreamReencoder(
+                                metadata, copier, events, config.reencode().keepOldMs());
+                    };
             var reencoder =
                     new Reencoder(
                             config.reencode(),
                             config.reencodingsInFlightMax(),
                             metadata,
-                            new StreamReencoder(
-                                    metadata, copier, events, config.reencode().keepOldMs()),
+                            pinned,
                             map,
                             throttle);
             RebalanceLeader rebalance =

@@ -134,14 +134,15 @@ public final class EventLog implements AutoCloseable {
      * @return a future that completes with the position once all in-sync replicas have the record,
      *     or fails with {@link LogUnavailableException}
      */
-    public <T> CompletableFuture<LogPosition> append(Topic<T> topic, byte[] key, T value) {
+    public <T> CompletableFuture<LogPosition> append(
+            Topic<T> topic, byte[] key, T value, Header... headers) {
         int partition;
         try {
             partition = RecordKeys.partition(key, partitionCount(topic));
         } catch (LogUnavailableException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return append(topic, partition, key, value);
+        return append(topic, partition, key, value, headers);
     }
 
     /** Appends a record to the given partition. */

@@ -7,6 +7,7 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.header.Header;
 
 /**
  * Appends the data path's events to the event log. Futures complete when the event is acknowledged.
@@ -43,7 +44,7 @@ public interface DataPathLog {
     }
 
     /** Returns an implementation backed by the real event log. */
-    static DataPathLog of(EventLog log) {
+    static DataPathLog of(EventLog log, Header... placementHeaders) {
         return new DataPathLog() {
             @Override
             public CompletableFuture<?> append(PlacementEvent event) {
@@ -53,7 +54,7 @@ public interface DataPathLog {
                             new IllegalArgumentException(event.chunk() + " names no partition"));
                 }
                 byte[] key = RecordKeys.ofStream(event.chunk().stream());
-                return log.append(Topics.PLACEMENTS, key, event);
+                return log.append(Topics.PLACEMENTS, key, event, placementHeaders);
             }
 
             @Override

@@ -40,7 +40,7 @@ final class ReencodePass {
     private static final Logger LOG = LoggerFactory.getLogger(ReencodePass.class);
 
     /**
-     * The sources that all passes share. All are thread-safe.
+     * The sources of a pass. All are thread-safe.
      *
      * @param heartbeats the latest heartbeat of each disk
      */

@@ -29,7 +29,9 @@ public final class Reencoder implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Map<DiskId, Heartbeat> heartbeats = new ConcurrentHashMap<>();
-    private final ReencodePass.Sources sources;
+    private final ReencodeLimits limits;
+    private final Supplier<ClusterMap> map;
+    private final Supplier<ReencodePass.Sources> sources;
     private ReencodeSchedule schedule;
     private @Nullable Thread worker;
 
@@ -39,6 +41,7 @@ public final class Reencoder implements AutoCloseable {
     /**
      * Creates an idle re-encoder.
      *
+     * @param streams supplies each pass with a writer that is pinned to the latest recovery
      * @param map supplies the latest cluster map
      * @param throttle supplies the throttle that protects gateway reads
      */
@@ -46,18 +49,21 @@ public final class Reencoder implements AutoCloseable {
             ReencodeLimits limits,
             int streamsInFlightMax,
             Metadata metadata,
-            StreamReencoder streams,
+            Supplier<StreamReencoder> streams,
             Supplier<ClusterMap> map,
             Supplier<BackgroundThrottle> throttle) {
+        this.limits = limits;
+        this.map = map;
         this.sources =
-                new ReencodePass.Sources(
-                        limits,
-                        streamsInFlightMax,
-                        metadata,
-                        streams::reencode,
-                        map,
-                        throttle,
-                        heartbeats);
+                () ->
+                        new ReencodePass.Sources(
+                                limits,
+                                streamsInFlightMax,
+                                metadata,
+                                streams.get()::reencode,
+                                map,
+                                throttle,
+                                heartbeats);
         this.schedule = new ReencodeSchedule(limits.afterMs());
     }
 
@@ -68,10 +74,10 @@ public final class Reencoder implements AutoCloseable {
 
     /** Starts or stops a pass if the schedule says so. The leader calls it. Does not block. */
     public synchronized void step() {
-        if (schedule.observe(sources.map().get(), nowMs())) {
+        if (schedule.observe(map.get(), nowMs())) {
             stopPass();
         }
-        if (sources.limits().bytesPerHour() > 0
+        if (limits.bytesPerHour() > 0
                 && schedule.isDue(nowMs())
                 && (worker == null || !worker.isAlive())) {
             stopped = false;
@@ -83,7 +89,7 @@ public final class Reencoder implements AutoCloseable {
     public synchronized void reset() {
         stopPass();
         heartbeats.clear();
-        schedule = new ReencodeSchedule(sources.limits().afterMs());
+        schedule = new ReencodeSchedule(limits.afterMs());
     }
 
     /** Stops the pass. No call of {@link #step} may follow. */
@@ -113,7 +119,7 @@ public final class Reencoder implements AutoCloseable {
     private void runPass() {
         Outcome outcome = Outcome.BLOCKED;
         try {
-            outcome = new ReencodePass(sources).run();
+            outcome = new ReencodePass(sources.get()).run();
         } catch (InterruptedException | InterruptedIOException e) {
             LOG.debug("re-encoding was interrupted");
         } catch (IOException | RuntimeException e) {

@@ -56,7 +56,7 @@ public final class StreamReencoder {
      * any unfinished generation.
      *
      * @return whether it stored the stream again; false if the stream is uncommitted or deleted,
-     *     there is no space, or another writer has claimed it
+     *     there is no space, another writer has claimed it, or the log was recovered
      * @throws RuntimeException if the disks, the metadata or the log fail
      */
     public boolean reencode(StreamId stream, StorageClass target, Admission admission)
@@ -98,7 +98,7 @@ public final class StreamReencoder {
             throw e;
         }
         append(new ReencodingEnded(stream, generation, true, metadata.logMs(), keepOldMs));
-        return true;
+        return metadata.generations(stream).current() == generation;
     }
 
     /** Returns all current chunks, or none if they are not all known. */

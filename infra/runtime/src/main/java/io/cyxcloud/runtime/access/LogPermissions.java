@@ -99,7 +99,7 @@ public final class LogPermissions {
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             case REPAIR ->
                     client().read(Topics.CLUSTER_MAP, Topics.HEARTBEATS, Topics.ROLE_REPORTS)
-                            .read(Topics.PLACEMENTS, Topics.CHUNK_EVENTS)
+                            .read(Topics.PLACEMENTS, Topics.CHUNK_EVENTS, Topics.LOG_INTEGRITY)
                             .read(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .write(Topics.REPAIR_COMMANDS, Topics.REPAIR_EVENTS)
                             .write(Topics.PLACEMENTS, Topics.SHARD_EVENTS)

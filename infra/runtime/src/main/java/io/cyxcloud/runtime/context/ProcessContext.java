@@ -325,8 +325,8 @@ public final class ProcessContext implements AutoCloseable {
         return CommandLog.of(foregroundLog(), this::recoveredMs);
     }
 
-    /** The first call blocks, and needs a role that may read the log's integrity state. */
-    private long recoveredMs() {
+    /** Returns the time of the latest recovery. The first call blocks to read it from the log. */
+    public long recoveredMs() {
         synchronized (integrityLock) {
             if (integrity == null) {
                 integrity = opened.add(new IntegrityView(kafka, _ -> {}));

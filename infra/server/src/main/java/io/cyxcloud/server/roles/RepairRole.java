@@ -69,6 +69,7 @@ final class RepairRole {
                                     repairConfig(config.repair(), config.machine().repairDir()),
                                     context.kafka(),
                                     context.backgroundLog(),
+                                    context::recoveredMs,
                                     directory,
                                     metadata,
                                     context.cluster()::map,

@@ -65,7 +65,7 @@ public final class LogWriter implements AutoCloseable {
                                     AggregateKind::store));
 
     private static final List<Topic<?>> FENCED =
-            List.of(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS);
+            List.of(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS, Topics.PLACEMENTS);
 
     private record StorePartition(String store, int partition) {
         TopicPartition changelog() {

@@ -180,6 +180,9 @@ public final class ChunkAggregate implements Aggregate<Void>, ChunkStatus {
     }
 
     private Change<Void> decidePlacement(PlacementEvent event, InputRecord at) {
+        if (at.isOutdated()) {
+            return Change.none(null);
+        }
         pace.onStreamEvent();
         return change(
                 event instanceof PlacementEvent.Reencoding step

@@ -103,7 +103,7 @@ public final class FoldTask {
                         new byte[16],
                         entry.value(),
                         entry.timeMs(),
-                        RecordMarker.of(log.topic.name(), entry.value())));
+                        RecordMarker.of(log.topic.name(), entry.value(), entry.headers())));
         return true;
     }
 

@@ -12,6 +12,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
+import io.cyxcloud.events.codec.RecoveryHeader;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -137,6 +138,20 @@ class ReencodingTest {
 
         assertThat(at.deletedChunks).isEmpty();
         assertThat(at.metadata.generations(stream).unused()).isEqualTo(4);
+    }
+
+    @Test
+    void aWriterFromBeforeARecoveryCannotClaim() {
+        append(new ShardStored(new ShardId(chunk(1), 0), DISK, 400, Bytes.EMPTY, at.nowMs));
+        at.placements.entries.add(new TopicLog.Entry(new byte[0], at.nowMs, RecoveryHeader.of(2)));
+        var claim = new ReencodingStarted(stream, 2, 7, at.nowMs);
+        at.placements.append(claim, at.nowMs, RecoveryHeader.of(1));
+        at.advance(60);
+        assertThat(at.deletedChunks).as("the lost log's generation").isEmpty();
+
+        at.placements.append(claim, at.nowMs, RecoveryHeader.of(2));
+        at.advance(60);
+        assertThat(at.deletedChunks).containsExactly(chunk(1));
     }
 
     @Test
