@@ -9,7 +9,7 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 /**
  * The Kafka header that names a recovery of the log by its Unix time in ms, or 0 for none. On a
  * command, it is the latest recovery before the sender began its work. Padding with this header is
- * a recovery's <em>fence</em>: the partition then rejects commands that name an earlier one.
+ * a recovery's <em>fence</em>: the partition then rejects commands that name any other.
  */
 public final class RecoveryHeader {
     private static final String NAME = "cyx-recovery";

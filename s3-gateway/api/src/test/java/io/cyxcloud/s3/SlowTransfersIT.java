@@ -108,8 +108,8 @@ class SlowTransfersIT {
     @Test
     void anUploadThatSpansARecoveryIsNotCommitted() throws IOException {
         start(60_000);
-        placement.recover(1);
-        afterPin = () -> placement.recover(2);
+        placement.recover(2);
+        afterPin = () -> placement.recover(1); // by a clock that is behind
 
         assertThat(exchange("PUT", "/bucket/small", "late")).startsWith("HTTP/1.1 503 ");
         assertThat(exchange("GET", "/bucket/small", "")).endsWith("hello");

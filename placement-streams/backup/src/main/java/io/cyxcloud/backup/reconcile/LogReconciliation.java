@@ -118,7 +118,7 @@ public final class LogReconciliation implements AutoCloseable {
                 base.get().write(writer, DerivedTopics.names(applicationId()), replicas);
             }
         }
-        long recoveredMs = Math.max(System.currentTimeMillis(), state().recoveredMs() + 1);
+        long recoveredMs = System.currentTimeMillis();
         LogWriter.appendFences(kafka, recoveredMs);
         append(LogWriter.finished(admin, generation, recoveredMs));
     }

@@ -125,7 +125,7 @@ public final class LogRestore {
             records.read(writer::append);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
-            long recoveredMs = Math.max(System.currentTimeMillis(), plan.recoveryPointMs() + 1);
+            long recoveredMs = System.currentTimeMillis();
             writer.endWithFences(counts, recoveredMs);
             writer.finish();
             return recoveredMs;

@@ -14,8 +14,8 @@ record RecoveryFence(Rows rows) {
     boolean rejects(Record<byte[], byte[]> record) {
         OptionalLong known = RecoveryHeader.find(record.headers());
         byte[] fence = known.isPresent() ? rows.findBytes(StoreKeys.recoveryFence()) : null;
-        // A later recovery passes, or the loss of its fence would undo all writes since.
-        return fence != null && known.getAsLong() < ByteBuffer.wrap(fence).getLong();
+        // Times do not order recoveries: a restore may not know the previous one.
+        return fence != null && known.getAsLong() != ByteBuffer.wrap(fence).getLong();
     }
 
     /** Stores the record if it is a fence. */
