@@ -22,6 +22,7 @@ public sealed interface IntegrityEvent {
 
     /**
      * Derived topics are empty: metadata instances discard their stores and fold the log again.
+     * Repeated within a generation, it only announces new fences.
      *
      * @param atMs names this recovery in its fences; see {@code RecoveryHeader}
      * @param commandEnds the end offsets of the object commands; empty if the cluster never grew

@@ -49,11 +49,11 @@ public record IntegrityState(
                                     started.generation(), true, null, List.of(), recoveredMs)
                             : this;
             case ReconcileFinished finished ->
-                    current && reconciling
+                    current
                             ? new IntegrityState(
                                     generation,
                                     false,
-                                    null,
+                                    finding,
                                     finished.commandEnds(),
                                     finished.atMs())
                             : this;

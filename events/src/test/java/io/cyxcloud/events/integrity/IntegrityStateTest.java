@@ -42,6 +42,12 @@ class IntegrityStateTest {
     }
 
     @Test
+    void newFencesKeepAFinding() {
+        assertThat(fold(new LogDiverged(0, "lost", 1), new ReconcileFinished(0, 2, List.of())))
+                .isEqualTo(new IntegrityState(0, false, "lost", List.of(), 2));
+    }
+
+    @Test
     void onlyTheNewestReconciliationCanFinish() {
         IntegrityState overtaken =
                 fold(

@@ -3,8 +3,19 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.placement.api.CommandLog;
+import io.cyxcloud.runtime.config.ConfigLoader;
+import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Files;
@@ -12,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +81,51 @@ class MetadataDisksIT {
             for (String key : List.of("before", "after")) {
                 assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, OBJECT_BYTES));
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aResumeWithLossFencesAWaitingWriter(@TempDir Path directory) throws Exception {
+        List<Path> ssds = MachineOptions.disksIn(directory.resolve("ssd"), 3);
+        try (var server = new TestServer(directory.resolve("m1"));
+                var objects = server.client(BUCKET)) {
+            List<String> options = new ArrayList<>(server.loopbackOptions());
+            ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
+            server.addDisks(3);
+            server.start(options);
+            server.awaitReady();
+            objects.createBucket();
+            objects.put("kept", OBJECT_BYTES);
+            ConfigLoader settings = new ConfigLoader();
+            server.local().configure(settings, PeerRole.OPERATOR);
+            CyxConfig config = settings.load();
+            try (var survivor = ProcessContext.connect(config, false, _ -> {})) {
+                BucketId bucket = survivor.metadata(config).bucket(BUCKET).orElseThrow().bucket();
+                var log = CommandLog.pinnedTo(survivor.backgroundLog(), survivor.recoveredMs());
+                assertThat(log.partitionCount(Topics.OBJECT_COMMANDS)).isOne();
+                awaitStatus(server, "in sync on m1-d4, m1-d5, m1-d6");
+                server.stop();
+                CommandId id = new CommandId(UUID.randomUUID());
+                var delete = new DeleteObject(id, bucket, "kept", new Always(), 1, null, false);
+                byte[] key = RecordKeys.ofObject(bucket, "kept");
+
+                options.removeLast();
+                options.removeLast();
+                options.addAll(
+                        List.of("--resume=m1-d5,m1-d6", "--accept-loss", "--without-backup"));
+                server.start(options);
+                await().atMost(TestServer.WAIT_MAX)
+                        .ignoreExceptions()
+                        .until(() ->
+                                !server.isAlive()
+                                        || log.append(Topics.OBJECT_COMMANDS, 0, key, delete).get()
+                                                != null);
+                server.awaitReady();
+            }
+            objects.put("after", OBJECT_BYTES);
+            assertThat(objects.get("kept"))
+                    .isEqualTo(TestBucketClient.content("kept", OBJECT_BYTES));
         }
     }
 

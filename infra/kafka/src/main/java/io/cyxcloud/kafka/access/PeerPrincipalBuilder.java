@@ -7,6 +7,8 @@ import io.cyxcloud.shardstore.protocol.PeerTls;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.errors.SerializationException;
@@ -25,8 +27,20 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPrincipalBuilder implements KafkaPrincipalBuilder, Configurable {
     private record Peer(SSLSession session, X509Certificate certificate, PeerPrincipal principal) {}
 
+    /** Static, because Kafka creates the instances. */
+    private static final Set<PeerIdentity> EXCLUSIVE = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable PeerCredentials credentials;
     private volatile @Nullable Peer known;
+
+    /** Makes all brokers of this process refuse every other peer, until {@link #admitAll}. */
+    public static void admitOnly(PeerIdentity peer) {
+        EXCLUSIVE.add(peer);
+    }
+
+    public static void admitAll() {
+        EXCLUSIVE.clear();
+    }
 
     @Override
     public void configure(Map<String, ?> properties) {
@@ -49,6 +63,9 @@ public final class PeerPrincipalBuilder implements KafkaPrincipalBuilder, Config
         if (trust.isRevoked(peer.certificate())) {
             throw new SslAuthenticationException(
                     "the certificate of " + peer.principal().identity() + " is revoked");
+        }
+        if (!EXCLUSIVE.contains(peer.principal().identity()) && !EXCLUSIVE.isEmpty()) {
+            throw new SslAuthenticationException("the log is being resumed");
         }
         return peer.principal();
     }

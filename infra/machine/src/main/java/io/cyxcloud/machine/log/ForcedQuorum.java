@@ -112,6 +112,11 @@ public final class ForcedQuorum {
                 .toList();
     }
 
+    /** Returns whether {@link #apply} may give up acknowledged records. */
+    public boolean mayLose() {
+        return takesPartitions;
+    }
+
     /** Changes the quorum, if that is needed. Call it once the roster is durable. */
     public void apply() throws IOException {
         if (chosen != null) {

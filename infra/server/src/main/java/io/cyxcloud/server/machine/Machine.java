@@ -163,6 +163,7 @@ public final class Machine implements AutoCloseable {
         if (!options.resume().isEmpty()) {
             new Resume(options.resume()).apply(files, options.acceptsLoss(), report);
         }
+        boolean needsFence = ResumeFence.closeLogIfDue(files);
         PeerService peers = connectToPeers();
         CyxConfig shared = plan.shared().load();
         LogReplicas replicas = startLog(peers);
@@ -179,6 +180,9 @@ public final class Machine implements AutoCloseable {
         announce();
         files.disks().watch(this::onRound, replicas::use);
         startup.await(replicas::pending);
+        if (needsFence) {
+            ResumeFence.appendAndOpenLog(files, plan, startup);
+        }
         try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
             var _ = broker.createTopics();
         }

@@ -160,7 +160,7 @@ final class MachinePlan {
                 .set("machine.port", String.valueOf(port), ORIGIN);
     }
 
-    private ConfigLoader role(PeerRole role, String name) throws IOException {
+    ConfigLoader role(PeerRole role, String name) throws IOException {
         ConfigLoader config = base.copy();
         connection(roster.current(), run).forEach((key, value) -> config.set(key, value, ORIGIN));
         return config.tls(files.certificate(new PeerIdentity(role, name)), ORIGIN);

@@ -65,7 +65,7 @@ final class Resume {
             // After a crash between the two steps below, the lost replica still has its vote.
             if (othersMissing(before, self).isEmpty()
                     && ForcedQuorum.voters(before, disks).stream().anyMatch(this::covers)) {
-                ForcedQuorum.plan(before, self, disks, acceptsLoss).apply();
+                ResumeFence.force(ForcedQuorum.plan(before, self, disks, acceptsLoss), disks);
             }
             report.accept(
                     "Already resumed without %s; --resume is no longer needed.".formatted(name));
@@ -80,7 +80,7 @@ final class Resume {
         }
         ForcedQuorum quorum = ForcedQuorum.plan(declare(before, self), self, disks, acceptsLoss);
         var _ = files.roster().update(roster -> declare(roster, self));
-        quorum.apply();
+        ResumeFence.force(quorum, disks);
         report.accept("Resuming without " + name + ". The removal is permanent.");
     }
 
