@@ -114,13 +114,11 @@ final class ClusterFilesIT {
     /** Returns metadata that runs an action before each command. */
     private static Metadata beforeCommit(Metadata metadata, Callable<?> action) {
         return proxy((proxy, method, arguments) -> {
-                            if (method.getName().equals("execute")) {
-                                var _ = action.call();
-                            }
-                            return method.getName().equals("pinned")
-                                    ? proxy
-                                    : method.invoke(metadata, arguments);
-                        });
+            if (method.getName().equals("execute")) {
+                var _ = action.call();
+            }
+            return method.getName().equals("pinned") ? proxy : method.invoke(metadata, arguments);
+        });
     }
 
     private static Metadata proxy(InvocationHandler handler) {

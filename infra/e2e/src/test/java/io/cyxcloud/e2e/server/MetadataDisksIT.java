@@ -85,7 +85,6 @@ class MetadataDisksIT {
     }
 
     @Test
-    @Tag("long")
     void aResumeWithLossFencesAWaitingWriter(@TempDir Path directory) throws Exception {
         List<Path> ssds = MachineOptions.disksIn(directory.resolve("ssd"), 3);
         try (var server = new TestServer(directory.resolve("m1"));
