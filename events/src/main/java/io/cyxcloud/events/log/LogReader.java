@@ -320,6 +320,14 @@ public final class LogReader implements AutoCloseable {
     @Override
     public void close() {
         stopped = true;
-        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+        // On an interrupted thread, Kafka logs stack traces and throws.
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

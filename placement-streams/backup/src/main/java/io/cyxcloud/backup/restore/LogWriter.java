@@ -307,7 +307,7 @@ public final class LogWriter implements AutoCloseable {
         writtenCount++;
         if (System.nanoTime() - reportedNs > REPORT_INTERVAL.toNanos()) {
             reportedNs = System.nanoTime();
-            progress.accept("wrote %,d records and rows".formatted(writtenCount));
+            progress.accept("wrote %,d records and rows so far".formatted(writtenCount));
         }
     }
 

@@ -18,9 +18,11 @@ import io.cyxcloud.placement.topology.ServedPartitions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,9 @@ public final class LifecycleSweep implements AutoCloseable {
     /** The timeout for appending a step's commands, and again for applying them. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
+    /** Partitions open after the start, and must not wait a whole interval for their first pass. */
+    private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(LifecycleSweep.class);
 
     private final ServedPartitions served;
@@ -62,7 +67,9 @@ public final class LifecycleSweep implements AutoCloseable {
     private final LongSupplier nowMs;
     private final Duration interval;
     private final BackgroundThread thread = new BackgroundThread("lifecycle");
-    private volatile boolean isIndexing;
+
+    /** When each partition's latest pass ended. A partition without an entry is due. */
+    private final Map<Integer, Long> sweptNs = new ConcurrentHashMap<>();
 
     private LifecycleSweep(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
@@ -75,8 +82,8 @@ public final class LifecycleSweep implements AutoCloseable {
     /**
      * Starts the sweep.
      *
-     * @param interval the delay between the end of one pass over all partitions and the start of
-     *     the next
+     * @param interval the delay between the end of one pass over a partition and the start of the
+     *     next
      */
     public static LifecycleSweep start(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
@@ -94,18 +101,22 @@ public final class LifecycleSweep implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
+        Duration pause = interval.compareTo(CHECK_EVERY) < 0 ? interval : CHECK_EVERY;
         do {
-            isIndexing = false;
             Set<Integer> partitions = served.applied(MetadataTable.OBJECTS).keySet();
             int restFactor = IDLE_TO_WORK_RATIO * partitions.size();
+            sweptNs.values().removeIf(atNs -> System.nanoTime() - atNs >= interval.toNanos());
             // A virtual thread would keep its carrier from requests while RocksDB reads.
             try (var threads =
                     Executors.newThreadPerTaskExecutor(
                             Thread.ofPlatform().daemon().name("lifecycle").factory())) {
-                partitions.forEach(
-                        partition -> threads.execute(() -> sweep(partition, restFactor)));
+                for (int partition : partitions) {
+                    if (!sweptNs.containsKey(partition)) {
+                        threads.execute(() -> sweep(partition, restFactor));
+                    }
+                }
             }
-        } while (thread.pause(isIndexing ? Duration.ZERO : interval));
+        } while (thread.pause(pause));
     }
 
     private void sweep(int partition, int restFactor) {
@@ -124,12 +135,13 @@ public final class LifecycleSweep implements AutoCloseable {
             }
             expire(view, restFactor);
             if (view.isLifecycleIndexOutdated()) {
-                isIndexing = true;
+                return;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (NotServedException | InvalidStateStoreException e) {
             LOG.debug("partition {} is served elsewhere", partition);
+            return;
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "lifecycle expiration in partition {} is deferred to the next pass: {}",
@@ -138,6 +150,7 @@ public final class LifecycleSweep implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("the lifecycle scan of partition {} failed", partition, e);
         }
+        sweptNs.put(partition, System.nanoTime());
     }
 
     private void expire(ObjectView view, int restFactor)

@@ -36,7 +36,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +94,34 @@ class LifecycleSweepTest {
                     observedLog(_ -> metadata.list(new ListQuery(Given.BUCKET, "", "", "", 1)));
             assertThat(LifecycleSweep.apply(view, placement, ticks)).isTrue();
             assertThat(LifecycleSweep.apply(view, busy, ticks)).isFalse();
+        }
+    }
+
+    @Test
+    void aPartitionThatWasNotServedDoesNotWaitForTheNextPass() {
+        try (var metadata =
+                new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
+            fill(metadata);
+            var _ = metadata.execute(lifecycle());
+            var counts = new StateCounts(placement.queries(), Duration.ofSeconds(10));
+            await().atMost(Duration.ofSeconds(30)).until(() -> counts.dueKeys(2) == 1_000);
+            var isOpen = new AtomicBoolean();
+            CommandLog log =
+                    observedLog(_ -> {
+                        if (!isOpen.getAndSet(true)) {
+                            throw new InvalidStateStoreException("not open yet");
+                        }
+                    });
+            try (var _ =
+                    LifecycleSweep.start(
+                            placement.served(),
+                            log,
+                            System::currentTimeMillis,
+                            Duration.ofDays(1))) {
+                ListQuery due = new ListQuery(Given.BUCKET, "gone/", "", "", 1);
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> metadata.list(due).entries().isEmpty());
+            }
         }
     }
 
