@@ -68,7 +68,7 @@ public final class ProcessContext implements AutoCloseable {
     private final LatencyWindow logWrites = new LatencyWindow();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private final Object integrityLock = new Object();
-    private @Nullable IntegrityView integrity; // guarded by integrityLock
+    private volatile @Nullable IntegrityView integrity; // guarded by integrityLock
     private @Nullable EventLog foregroundLog;
     private volatile @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
@@ -327,11 +327,16 @@ public final class ProcessContext implements AutoCloseable {
 
     /** Returns the time of the latest recovery. The first call blocks to read it from the log. */
     public long recoveredMs() {
+        IntegrityView view = integrity;
+        return (view == null ? openIntegrity() : view).state().recoveredMs();
+    }
+
+    private IntegrityView openIntegrity() {
         synchronized (integrityLock) {
             if (integrity == null) {
                 integrity = opened.add(new IntegrityView(kafka, _ -> {}));
             }
-            return integrity.state().recoveredMs();
+            return integrity;
         }
     }
 

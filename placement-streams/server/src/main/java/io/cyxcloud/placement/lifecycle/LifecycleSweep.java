@@ -17,6 +17,7 @@ import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.topology.ServedPartitions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -102,18 +102,21 @@ public final class LifecycleSweep implements AutoCloseable {
 
     private void run() throws InterruptedException {
         Duration pause = interval.compareTo(CHECK_EVERY) < 0 ? interval : CHECK_EVERY;
+        Map<Integer, Thread> passes = new HashMap<>();
         do {
             Set<Integer> partitions = served.applied(MetadataTable.OBJECTS).keySet();
             int restFactor = IDLE_TO_WORK_RATIO * partitions.size();
             sweptNs.values().removeIf(atNs -> System.nanoTime() - atNs >= interval.toNanos());
-            // A virtual thread would keep its carrier from requests while RocksDB reads.
-            try (var threads =
-                    Executors.newThreadPerTaskExecutor(
-                            Thread.ofPlatform().daemon().name("lifecycle").factory())) {
-                for (int partition : partitions) {
-                    if (!sweptNs.containsKey(partition)) {
-                        threads.execute(() -> sweep(partition, restFactor));
-                    }
+            passes.values().removeIf(pass -> !pass.isAlive());
+            for (int partition : partitions) {
+                if (!passes.containsKey(partition) && !sweptNs.containsKey(partition)) {
+                    // A virtual thread would keep its carrier from requests while RocksDB reads.
+                    passes.put(
+                            partition,
+                            Thread.ofPlatform()
+                                    .daemon()
+                                    .name("lifecycle")
+                                    .start(() -> sweep(partition, restFactor)));
                 }
             }
         } while (thread.pause(pause));
