@@ -433,7 +433,12 @@ class ArchiveIT {
 
     private int expire() throws IOException, InterruptedException {
         return new ArchiveExpiry(
-                        store(), RETENTION, directory.resolve("scratch"), () -> {}, () -> {})
+                        store(),
+                        RETENTION,
+                        Duration.ZERO,
+                        directory.resolve("scratch"),
+                        () -> {},
+                        () -> {})
                 .expire(kafka, Long.MAX_VALUE);
     }
 

@@ -161,6 +161,7 @@ class ProjectionBaselineIT {
                 new ArchiveExpiry(
                         store,
                         Duration.ofMillis(1),
+                        Duration.ZERO,
                         directory.resolve("scratch"),
                         () -> {},
                         () -> {});

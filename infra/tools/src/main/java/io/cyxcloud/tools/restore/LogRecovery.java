@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.restore;
 
+import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -193,6 +194,10 @@ public final class LogRecovery {
         List<String> later = new ArrayList<>();
         for (BackupStore other : backups.subList(1, backups.size())) {
             progress.accept("comparing with " + other);
+            if (hasLostArchive(other)) {
+                later.add(
+                        "archive files of that time have expired, so the recovered cluster can never compute new usage statements or start a new projection");
+            }
             for (LogId id : LogBackup.logs(other)) {
                 try {
                     long endMs =
@@ -209,6 +214,15 @@ public final class LogRecovery {
             }
         }
         return later;
+    }
+
+    private boolean hasLostArchive(BackupStore current) {
+        try {
+            return ArchiveExpiry.hasReplacedSince(current, plan.recoveryPointMs());
+        } catch (IOException e) {
+            cautions.add("the archive of old events cannot be checked: " + e.getMessage());
+            return false;
+        }
     }
 
     private void findCautions() throws IOException {

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -53,12 +55,13 @@ public final class ArchiveExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveExpiry.class);
 
     /** A baseline has the size of the state, so it is rewritten only this often per retention. */
-    private static final int REWRITES_PER_RETENTION = 4;
+    public static final int REWRITES_PER_RETENTION = 4;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
     private final FileArchive files;
     private final Duration retention;
+    private final Duration overlap;
     private final Path scratch;
     private final Callback proceed;
     private final Callback cover;
@@ -68,14 +71,22 @@ public final class ArchiveExpiry {
      *
      * @param root the store in which the archive has its directory
      * @param retention how long archived records are kept; zero for ever
+     * @param overlap how long files remain after a baseline has replaced them, for the recovery of
+     *     an export that does not know the baseline
      * @param scratch a directory for exclusive use, which exists only during a compaction
      * @param proceed called between the files of a compaction, which can take long
      * @param cover makes all files part of the recovery point
      */
     public ArchiveExpiry(
-            BackupStore root, Duration retention, Path scratch, Callback proceed, Callback cover) {
+            BackupStore root,
+            Duration retention,
+            Duration overlap,
+            Path scratch,
+            Callback proceed,
+            Callback cover) {
         this.files = new FileArchive(root);
         this.retention = retention;
+        this.overlap = overlap;
         this.scratch = scratch;
         this.proceed = proceed;
         this.cover = cover;
@@ -97,18 +108,32 @@ public final class ArchiveExpiry {
         try (RecordCursor cursor = new RecordCursor(reader, READ_TIMEOUT)) {
             long end = cursor.open(new TopicPartition(Topics.HEARTBEATS.name(), 0));
             ConsumerRecord<?, ?> heartbeat = cursor.last(end, _ -> true);
-            return heartbeat == null
-                    ? 0
-                    : expire(new KafkaLog(reader, cursor), Math.min(nowMs, heartbeat.timestamp()));
+            if (heartbeat == null) {
+                return 0;
+            }
+            long startMs = Math.min(nowMs, heartbeat.timestamp());
+            long startNs = System.nanoTime();
+            return expire(
+                    new KafkaLog(reader, cursor),
+                    () -> startMs + (System.nanoTime() - startNs) / 1_000_000);
         }
     }
 
-    int expire(LiveLog log, long nowMs) throws IOException, InterruptedException {
+    int expire(LiveLog log, LongSupplier clockMs) throws IOException, InterruptedException {
+        long nowMs = clockMs.getAsLong();
         long sinceMs = nowMs - retention.toMillis();
         int count = 0;
         List<PartitionFiles> replaced = new ArrayList<>();
         for (Topic<?> topic : ArchivedTopics.WITH_BASELINE) {
             for (int partition = 0; partition < log.partitionCount(topic); partition++) {
+                PartitionFiles of = PartitionFiles.list(files, topic, partition);
+                OptionalLong coveredMs = of.baselines().coveredMs(of.baseline().end());
+                if (coveredMs.isPresent()) {
+                    if (nowMs - coveredMs.getAsLong() < overlap.toMillis()) {
+                        continue;
+                    }
+                    count += deleteReplaced(of, sinceMs);
+                }
                 count += compact(log, PartitionFiles.list(files, topic, partition), sinceMs);
                 PartitionFiles after = PartitionFiles.list(files, topic, partition);
                 if (!replacedSegments(after, sinceMs).isEmpty()
@@ -121,8 +146,12 @@ public final class ArchiveExpiry {
             cover.run(); // Otherwise a recovery would know only the files that are deleted next.
         }
         for (PartitionFiles of : replaced) {
-            count += delete(of.directory(), of.segments(), replacedSegments(of, sinceMs));
-            count += deleteBaselines(of, of.baseline().end());
+            if (overlap.isZero()) {
+                count += deleteReplaced(of, sinceMs);
+            } else {
+                long end = of.baseline().end();
+                addMarker(of.baselineDirectory(end), of.segments(), end, clockMs.getAsLong());
+            }
         }
         for (Topic<?> topic : ArchivedTopics.ALL) {
             if (ArchivedTopics.expires(topic) && !ArchivedTopics.WITH_BASELINE.contains(topic)) {
@@ -134,6 +163,35 @@ public final class ArchiveExpiry {
             }
         }
         return count;
+    }
+
+    /**
+     * Returns whether files that a log knew at a time have been replaced by a later baseline and
+     * deleted. A recovery to that time cannot fold the archive.
+     *
+     * @param root the cluster's store as it is now
+     * @param atMs Unix ms
+     */
+    public static boolean hasReplacedSince(BackupStore root, long atMs) throws IOException {
+        FileArchive files = new FileArchive(root);
+        for (Topic<?> topic : ArchivedTopics.WITH_BASELINE) {
+            for (int partition : files.partitionsWithBaseline(topic)) {
+                if (PartitionFiles.list(files, topic, partition).hasReplacedSince(atMs)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private int deleteReplaced(PartitionFiles of, long sinceMs) throws IOException {
+        return delete(of.directory(), of.segments(), replacedSegments(of, sinceMs))
+                + deleteBaselines(of, of.baseline().end());
+    }
+
+    private void addMarker(String directory, SegmentIndex index, long at, long atMs)
+            throws IOException {
+        files.add(directory, index.generation(), at, at, atMs, SegmentBuilder.encode(List.of()));
     }
 
     private static List<SegmentName> replacedSegments(PartitionFiles of, long sinceMs) {
@@ -229,8 +287,7 @@ public final class ArchiveExpiry {
         List<SegmentName> deleted = withoutEndMarker(index, expired);
         if (!deleted.isEmpty() && deleted.size() == index.fileCount()) {
             // An empty file keeps the archive's end, after which the writer continues.
-            long end = index.end(index.generation()).orElseThrow();
-            files.add(directory, index.generation(), end, end, 0, SegmentBuilder.encode(List.of()));
+            addMarker(directory, index, index.end(index.generation()).orElseThrow(), 0);
         }
         for (SegmentName name : deleted) {
             files.delete(directory, name);

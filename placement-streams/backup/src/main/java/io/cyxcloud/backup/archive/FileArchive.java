@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -92,7 +94,22 @@ public final class FileArchive implements LogArchive {
     }
 
     private static String baselinesDirectory(Topic<?> topic, int partition) {
-        return DIRECTORY + topic.baseName() + "/baseline-" + partition + "/";
+        return baselinesPrefix(topic) + partition + "/";
+    }
+
+    private static String baselinesPrefix(Topic<?> topic) {
+        return DIRECTORY + topic.baseName() + "/baseline-";
+    }
+
+    Set<Integer> partitionsWithBaseline(Topic<?> topic) throws IOException {
+        String prefix = baselinesPrefix(topic);
+        Set<Integer> partitions = new TreeSet<>();
+        root.forEachName(
+                prefix,
+                name ->
+                        partitions.add(
+                                Integer.valueOf(name.substring(prefix.length()).split("/", 2)[0])));
+        return partitions;
     }
 
     BaselineIndex listBaselines(Topic<?> topic, int partition) throws IOException {

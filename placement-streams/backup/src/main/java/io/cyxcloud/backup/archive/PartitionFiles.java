@@ -52,6 +52,14 @@ record PartitionFiles(
         return segments.start() > baseline().end();
     }
 
+    /** Returns whether deleted segments are only in baselines from after a time, Unix ms. */
+    boolean hasReplacedSince(long atMs) {
+        return segments.start() > 0
+                && baselines.endsBefore(Long.MAX_VALUE).stream()
+                        .filter(end -> end >= segments.start())
+                        .allMatch(end -> baselines.coveredMs(end).orElse(Long.MAX_VALUE) > atMs);
+    }
+
     void readBaseline(Sink sink) throws IOException, InterruptedException {
         long end = baseline().end();
         read(baselineDirectory(end), baselines.files(end).slices(0, end), sink);

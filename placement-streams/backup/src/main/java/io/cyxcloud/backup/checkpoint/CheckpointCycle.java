@@ -96,6 +96,9 @@ final class CheckpointCycle {
                 new ArchiveExpiry(
                         context.files(),
                         context.config().archiveRetention(),
+                        context.config()
+                                .archiveRetention()
+                                .dividedBy(ArchiveExpiry.REWRITES_PER_RETENTION),
                         context.tempDirectory().resolve("baseline"),
                         progress::proceed,
                         this::cover);

@@ -2,6 +2,7 @@ package io.cyxcloud.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
@@ -50,6 +51,7 @@ class ArchiveExpiryTest {
     private final Files store = new Files();
     private final FileArchive archive = new FileArchive(store);
     private final List<Object> livePlacements = new ArrayList<>();
+    private Duration overlap = Duration.ZERO;
     private long truncatedBefore = Long.MAX_VALUE;
 
     @TempDir private Path directory;
@@ -77,6 +79,37 @@ class ArchiveExpiryTest {
 
         store.stepsLeft = 0; // An idle archive needs no write, deletion or step.
         assertThat(expire(99_000)).isZero();
+    }
+
+    @Test
+    void aRecentExportFindsItsFilesAndAnOlderOneIsRecognized() throws Exception {
+        overlap = Duration.ofMillis(RETENTION_MS / 4);
+        Map<Long, PartitionFiles> exports = new TreeMap<>();
+        for (long nowMs = 50; nowMs < 3_000; nowMs += 50) {
+            append(SHARDS, nowMs, List.of(stored((int) nowMs)));
+            var _ = expire(nowMs);
+            PartitionFiles current = PartitionFiles.list(archive, SHARDS, 0);
+            exports.put(nowMs, current);
+            assertThat(
+                            current.segments()
+                                    .expired(nowMs - 3 * RETENTION_MS / 2 - 50, Long.MAX_VALUE))
+                    .isEmpty();
+            assertThat(current.baseline().latestMs())
+                    .isLessThanOrEqualTo(Math.max(0, nowMs - RETENTION_MS));
+            for (var export : exports.entrySet()) {
+                PartitionFiles known = export.getValue();
+                boolean isLost =
+                        catchThrowable(() -> {
+                            known.readBaseline(_ -> {});
+                            known.readSegments(Long.MAX_VALUE, _ -> {});
+                        })
+                                != null;
+                assertThat(ArchiveExpiry.hasReplacedSince(store, export.getKey()))
+                        .isEqualTo(isLost);
+                assertThat(isLost && nowMs - export.getKey() <= overlap.toMillis()).isFalse();
+            }
+        }
+        assertThat(ArchiveExpiry.hasReplacedSince(store, 1_000)).isTrue();
     }
 
     @Test
@@ -208,10 +241,11 @@ class ArchiveExpiryTest {
         return new ArchiveExpiry(
                         store,
                         Duration.ofMillis(RETENTION_MS),
+                        overlap,
                         directory.resolve("scratch"),
                         () -> {},
                         store::cover)
-                .expire(log, nowMs);
+                .expire(log, () -> nowMs);
     }
 
     private <T> void append(Topic<T> topic, long atMs, List<? extends T> events)
@@ -321,6 +355,7 @@ class ArchiveExpiryTest {
             step();
             assertThat(files.keySet())
                     .filteredOn(file -> file.contains("/baseline-"))
+                    .filteredOn(file -> !file.matches(".*-(\\d{18})-\\1-.*")) // without markers
                     .isSubsetOf(covered);
             files.remove(name);
         }

@@ -6,12 +6,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The baselines of one partition. Each is a directory that is named after its end offset, and is
- * complete once its files cover all offsets before that. Immutable.
+ * complete once its files cover all offsets before that. A file with an empty range records when it
+ * became part of the recovery point. Immutable.
  */
 public final class BaselineIndex {
     private final NavigableMap<Long, List<SegmentName>> byEnd = new TreeMap<>();
@@ -43,9 +45,18 @@ public final class BaselineIndex {
                         new Baseline(
                                 end,
                                 names(end).stream()
+                                        .filter(name -> name.from() < name.to())
                                         .mapToLong(SegmentName::latestMs)
                                         .max()
                                         .orElse(0)));
+    }
+
+    /** Returns a time from which every recovery point has this baseline, Unix ms, if recorded. */
+    public OptionalLong coveredMs(long end) {
+        return names(end).stream()
+                .filter(name -> name.from() == name.to())
+                .mapToLong(SegmentName::latestMs)
+                .min();
     }
 
     /** Returns the ends of the complete and incomplete baselines that end before an offset. */
