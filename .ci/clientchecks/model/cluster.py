@@ -274,8 +274,10 @@ class Cluster:
 
     def await_quota(self, bucket):
         """Waits until the gateway enforces the reference's quota and usage, which its refusals state."""
-        limit = "may hold {} bytes and {} objects.".format(*bucket.quota)
-        usage = "usage is {} bytes in {} objects".format(*bucket.usage())
+        amounts = (bucket.quota, bucket.usage())
+        allowed, used = ((size, f"{count:,} object{'s' * (count != 1)}") for size, count in amounts)
+        limit = "may hold {} bytes and {}.".format(*allowed)
+        usage = "usage is {} bytes in {}".format(*used)
 
         def probe():
             try:  # The condition fails, so nothing is written under an earlier quota.

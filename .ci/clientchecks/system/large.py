@@ -91,7 +91,7 @@ class LargeObject:
     def migrate(self):
         source = ["--source-endpoint", self.minio.endpoint, "--source-ca-bundle", self.minio.authority]
         output = self.cli("migrate", "start", "large", *source)
-        require("1 versions verified" in output, output[-2500:])
+        require("1 version verified" in output, output[-2500:])
         self.require_copy(self.server, "large")
         require_equal(self.server.etags("large"), self.minio.etags("large"))
 

@@ -360,7 +360,7 @@ class FromMinio(Migration):
         self.new.delete_bucket_policy(Bucket="plain")
         require_all(output, *(f"problem {key}:" for key in ("plain/empty", "plain/metadata", "plain/parts", "locked/held")))
         output = self.cli("start", "plain", "locked", "versioned", "--delete", "--yes", status=EXIT_PROBLEMS)
-        require_all(output, "5 keys, 1 versions copied", "3 keys, 1 versions copied", "4 keys, 0 versions copied")
+        require_all(output, "5 keys, 1 version copied", "3 keys, 1 version copied", "4 keys, 0 versions copied")
         require_equal(problems(output), {"plain/directory/file:", "plain:"})
         require_all(str(self.new.get_bucket_lifecycle_configuration(Bucket="plain")), "'Days': 400")
         require_equal(self.new.get_object(Bucket="plain", Key="directory/file")["Body"].read(), b"newer")

@@ -2,6 +2,7 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -285,8 +286,8 @@ public final class LogReader implements AutoCloseable {
                 progressNs = clockNs.getAsLong();
             } else if (clockNs.getAsLong() - progressNs > STALL_TIMEOUT.toNanos()) {
                 throw new TimeoutException(
-                        "reading the log stalled %d offsets before the end; check that all partitions are online"
-                                .formatted(remaining));
+                        "reading the log stalled %s before the end; check that all partitions are online"
+                                .formatted(Plural.of(remaining, "offset")));
             }
         }
         return remaining == 0;

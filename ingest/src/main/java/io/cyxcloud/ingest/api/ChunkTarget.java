@@ -2,6 +2,7 @@ package io.cyxcloud.ingest.api;
 
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.error.IngestException;
@@ -63,8 +64,11 @@ public record ChunkTarget(
             }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_DISKS,
-                    "%d of %d shards must be stored, only %d disks can accept one"
-                            .formatted(quorum, storageClass.scheme().totalShards(), usableCount));
+                    "%d of %d shards must be stored, only %s can accept one"
+                            .formatted(
+                                    quorum,
+                                    storageClass.scheme().totalShards(),
+                                    Plural.of(usableCount, "disk")));
         }
     }
 }

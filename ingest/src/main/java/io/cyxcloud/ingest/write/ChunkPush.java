@@ -6,6 +6,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.api.ChunkTarget;
@@ -433,8 +434,11 @@ final class ChunkPush {
                             ? IngestException.disksFull(fullCount)
                             : new IngestException(
                                     IngestException.Kind.TOO_FEW_DISKS,
-                                    "%d of %d shards must be stored, only %d disks accepted one"
-                                            .formatted(quorum, pushes.length, liveCount)));
+                                    "%d of %d shards must be stored, only %s accepted one"
+                                            .formatted(
+                                                    quorum,
+                                                    pushes.length,
+                                                    Plural.of(liveCount, "disk"))));
         }
     }
 

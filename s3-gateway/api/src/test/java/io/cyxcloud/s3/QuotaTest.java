@@ -92,7 +92,7 @@ class QuotaTest {
     void bytesAreCounted() throws IOException {
         S3Dispatcher gateway = gateway(new Quota(10, 0));
         put(gateway, "a", "123456");
-        rejected(gateway, "b", "12345", "may hold 10 bytes. Current usage is 6 bytes in 1 objects");
+        rejected(gateway, "b", "12345", "may hold 10 bytes. Current usage is 6 bytes in 1 object");
         put(gateway, "b", "1234");
         rejected(gateway, "c", "1", "10 bytes");
         put(gateway, "c", "");
@@ -105,7 +105,7 @@ class QuotaTest {
         importHeaders =
                 Map.of(ImportHeaders.TIME, "2020-01-01T00:00:00Z", ImportHeaders.AFTER, "none");
         put(gateway, "a", "123456");
-        rejected(gateway, "b", "12345", "6 bytes in 1 objects");
+        rejected(gateway, "b", "12345", "6 bytes in 1 object");
         put(gateway, "b", "");
         rejected(gateway, "c", "", "6 bytes in 2 objects");
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.admin.cluster;
 import io.cyxcloud.admin.status.core.Backlog;
 import io.cyxcloud.admin.status.core.BacklogTrend;
 import io.cyxcloud.events.disk.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.value.Plural;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -50,15 +51,16 @@ final class DrainProgress {
     /** Returns the progress as one line of text. */
     String line() {
         if (left.amount().isEmpty()) {
-            return "counting shards (%d of %d partitions)".formatted(counts.size(), partitionCount);
+            return "counting shards (%d of %s)"
+                    .formatted(counts.size(), Plural.of(partitionCount, "partition"));
         }
         long shardCount = counts.values().stream().mapToLong(ReportDrainProgress::shardCount).sum();
         return shardCount == 0
                 ? "all shards are copied; going offline"
                 : String.format(
                         Locale.ROOT,
-                        "%,d shards, %.1f MiB left, %.1f MiB/s, %s",
-                        shardCount,
+                        "%s, %.1f MiB left, %.1f MiB/s, %s",
+                        Plural.of(shardCount, "shard"),
                         left.amount().orElseThrow() / MIB,
                         bytesPerSecond() / MIB,
                         left.outlook());

@@ -5,6 +5,7 @@ import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.engine.JobWork;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.runtime.config.ConfigValue;
@@ -122,8 +123,9 @@ public final class HistoryApi {
 
         @Override
         public String summary() {
-            return "%,d keys compared, %s%,d changed, %,d skipped"
-                    .formatted(count, resumed ? "at least " : "", changed, skipped);
+            return "%s compared, %s%,d changed, %,d skipped"
+                    .formatted(
+                            Plural.of(count, "key"), resumed ? "at least " : "", changed, skipped);
         }
     }
 

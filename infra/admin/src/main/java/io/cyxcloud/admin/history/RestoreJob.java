@@ -9,6 +9,7 @@ import io.cyxcloud.admin.job.Jobs;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.jobs.engine.JobRun;
 import io.cyxcloud.jobs.engine.JobStore;
@@ -70,7 +71,8 @@ public final class RestoreJob {
                 progress.set(job.at.count(), 0);
             }
             return new Jobs.Outcome(
-                    "%d changes planned, %d skipped".formatted(job.at.changed(), job.at.skipped()),
+                    "%s planned, %d skipped"
+                            .formatted(Plural.of(job.at.changed(), "change"), job.at.skipped()),
                     job.at);
         };
     }

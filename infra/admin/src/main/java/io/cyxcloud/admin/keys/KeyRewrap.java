@@ -12,6 +12,7 @@ import io.cyxcloud.events.object.Encryption.KmsEncryption;
 import io.cyxcloud.events.object.ObjectCommand.RewrapKeys;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.ingest.crypto.KeyProvider;
 import io.cyxcloud.ingest.error.IngestException;
@@ -65,8 +66,12 @@ public final class KeyRewrap implements JobWork {
             implements JobWork.Cursor {
         @Override
         public String summary() {
-            return "rewrapped %,d object versions, %,d secrets and %,d backup files; %,d failed"
-                    .formatted(count, secretCount, fileCount, failureCount);
+            return "rewrapped %s, %s and %s; %,d failed"
+                    .formatted(
+                            Plural.of(count, "object version"),
+                            Plural.of(secretCount, "secret"),
+                            Plural.of(fileCount, "backup file"),
+                            failureCount);
         }
     }
 

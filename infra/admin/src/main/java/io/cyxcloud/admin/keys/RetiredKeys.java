@@ -3,6 +3,7 @@ package io.cyxcloud.admin.keys;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.backup.checkpoint.CheckpointClient;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
@@ -138,20 +139,20 @@ final class RetiredKeys {
                 .needs()
                 .forEach((id, needs) -> {
                     String rewrap = "run 'cyxcloud keys rewrap'";
-                    add(reasons, id, needs.versionCount(), "object versions", rewrap);
-                    add(reasons, id, needs.secretCount(), "secrets", rewrap);
-                    add(reasons, id, needs.fileCount(), "backup files", rewrap);
+                    add(reasons, id, needs.versionCount(), "object version", rewrap);
+                    add(reasons, id, needs.secretCount(), "secret", rewrap);
+                    add(reasons, id, needs.fileCount(), "backup file", rewrap);
                     add(
                             reasons,
                             id,
                             needs.partCount(),
-                            "upload parts",
+                            "upload part",
                             "abort the uploads, or complete and rewrap them");
                     add(
                             reasons,
                             id,
                             needs.historyCount(),
-                            "history rows",
+                            "history row",
                             "wait for the history window, or run 'cyxcloud trim-history'");
                 });
         if (!reasons.isEmpty()) {
@@ -161,9 +162,14 @@ final class RetiredKeys {
     }
 
     private static void add(
-            List<String> reasons, String id, long count, String items, String advice) {
+            List<String> reasons, String id, long count, String noun, String advice) {
         if (count > 0) {
-            reasons.add("  %,d %s need %s: %s".formatted(count, items, id, advice));
+            reasons.add(
+                    "  %s %s: %s"
+                            .formatted(
+                                    Plural.of(count, noun + " needs", noun + "s need"),
+                                    id,
+                                    advice));
         }
     }
 

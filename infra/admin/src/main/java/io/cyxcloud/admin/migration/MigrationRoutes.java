@@ -16,6 +16,7 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.RateLimit;
@@ -330,7 +331,10 @@ public final class MigrationRoutes {
                             .orElseThrow(() -> AdminException.conflict("the bucket was deleted"));
         }
         return new Jobs.Outcome(
-                "%s, with %d problems".formatted(detaches ? "detached" : "not detached", problems),
+                "%s, with %s"
+                        .formatted(
+                                detaches ? "detached" : "not detached",
+                                Plural.of(problems, "problem")),
                 new MigrationApi.Detachment(detaches, comparison));
     }
 
@@ -362,7 +366,7 @@ public final class MigrationRoutes {
                         progress -> {
                             MigrationApi.Summary summary = compare(metadata, request, progress);
                             return new Jobs.Outcome(
-                                    summary.totals().problems() + " problems", summary);
+                                    Plural.of(summary.totals().problems(), "problem"), summary);
                         });
     }
 

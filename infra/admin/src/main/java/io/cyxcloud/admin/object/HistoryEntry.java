@@ -36,6 +36,7 @@ import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadCompleted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionId;
@@ -100,15 +101,14 @@ record HistoryEntry(
     private static String describe(ObjectEvent event) {
         return switch (event) {
             case ObjectCommitted of ->
-                    String.format(
-                            Locale.ROOT,
-                            "written: %,d bytes, etag %s, %s%s",
-                            of.version().sizeBytes(),
-                            of.version().etag(),
-                            version(of.sequence(), of.version().id()),
-                            of.fromUpload() == null || of.nullVersion()
-                                    ? ""
-                                    : ", S3 version id " + of.name().text());
+                    "written: %s, etag %s, %s%s"
+                            .formatted(
+                                    Plural.of(of.version().sizeBytes(), "byte"),
+                                    of.version().etag(),
+                                    version(of.sequence(), of.version().id()),
+                                    of.fromUpload() == null || of.nullVersion()
+                                            ? ""
+                                            : ", S3 version id " + of.name().text());
             case DeleteMarkerCreated of ->
                     "delete marker created: " + version(of.sequence(), of.version());
             case ObjectDeleted of -> "permanently deleted: " + version(of.sequence(), of.version());
@@ -153,9 +153,9 @@ record HistoryEntry(
             case PartCommitted of ->
                     String.format(
                             Locale.ROOT,
-                            "part %d: %,d bytes, upload %s",
+                            "part %d: %s, upload %s",
                             of.part().number(),
-                            of.part().sizeBytes(),
+                            Plural.of(of.part().sizeBytes(), "byte"),
                             of.upload());
             case UploadCompleted of -> "upload completed: " + of.upload();
             case UploadAborted of -> "upload aborted: " + of.upload();

@@ -10,6 +10,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.row.BucketRow;
 import java.io.IOException;
@@ -81,7 +82,7 @@ final class ObjectEventsJob {
         }
         lines.forEach(line -> progress.print(line.text()));
         return new Jobs.Outcome(
-                lines.size() + " events",
+                Plural.of(lines.size(), "event"),
                 new ObjectApi.EventsResult(lines.size(), incompleteTopics));
     }
 

@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectVersion;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.runtime.json.EventJson;
 import java.time.Instant;
@@ -32,7 +33,7 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
         line(out, "object", bucket + "/" + key);
         line(out, "version", row.name().text());
         line(out, "written", Instant.ofEpochMilli(row.modifiedMs()).toString());
-        line(out, "size", String.format(Locale.ROOT, "%,d bytes", version.sizeBytes()));
+        line(out, "size", Plural.of(version.sizeBytes(), "byte"));
         line(out, "etag", version.etag());
         line(out, "class", version.attributes().storageClass());
         switch (version.body()) {
@@ -57,13 +58,13 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
 
     private static String text(ChunkLocation chunk) {
         int total = chunk.scheme().totalShards();
-        return "%s %d: %d of %d shards of %,d bytes:%s"
+        return "%s %d: %d of %s of %s:%s"
                 .formatted(
                         chunk.chunk().stream(),
                         chunk.chunk().position(),
                         chunk.health().availableCount(),
-                        total,
-                        chunk.shardSizeBytes(),
+                        Plural.of(total, "shard"),
+                        Plural.of(chunk.shardSizeBytes(), "byte"),
                         IntStream.range(0, total)
                                 .mapToObj(index -> " " + index + ":" + holders(chunk, index))
                                 .collect(Collectors.joining()));

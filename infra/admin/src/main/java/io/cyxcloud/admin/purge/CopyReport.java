@@ -3,6 +3,7 @@ package io.cyxcloud.admin.purge;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.ObjectName;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.replication.ReplicationTarget;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
@@ -143,7 +144,13 @@ public record CopyReport(
                                     .formatted(one.purged(), one.copy(), one.historyUntil()));
         }
         if (copies.size() > LINES_MAX) {
-            lines.add("and %,d more copies".formatted(copies.size() - LINES_MAX));
+            lines.add(
+                    "and %s"
+                            .formatted(
+                                    Plural.of(
+                                            copies.size() - LINES_MAX,
+                                            "more copy",
+                                            "more copies")));
         }
         if (!lines.isEmpty()) {
             lines.add("the shared shards stay on the disks until every copy is purged too");

@@ -12,6 +12,7 @@ import io.cyxcloud.admin.status.core.StoredTotals;
 import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.backup.purge.core.PendingPurges;
 import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.row.LayoutRow;
 import io.cyxcloud.placement.selection.core.StoredSchemes;
@@ -59,10 +60,10 @@ public final class StatusReport {
                     "stored",
                     String.format(
                             Locale.ROOT,
-                            "%,d objects, %3$s; buckets: %2$,d",
-                            status.stored().objectCount(),
-                            status.stored().bucketCount(),
-                            size(status.stored().sizeBytes())));
+                            "%s, %s; buckets: %,d",
+                            Plural.of(status.stored().objectCount(), "object"),
+                            size(status.stored().sizeBytes()),
+                            status.stored().bucketCount()));
             partitions(status.stored(), status.rates())
                     .ifPresent(text -> line(out, "partitions", text));
         }
@@ -92,11 +93,10 @@ public final class StatusReport {
                 "repair",
                 String.format(
                         Locale.ROOT,
-                        "%,d chunks in flight; in the last minute %,d shards rebuilt, %,d attempts"
-                                + " failed",
-                        status.repairs().size(),
-                        status.rebuiltInMinute(),
-                        status.failedInMinute()));
+                        "%s in flight; in the last minute %s rebuilt, %s" + " failed",
+                        Plural.of(status.repairs().size(), "chunk"),
+                        Plural.of(status.rebuiltInMinute(), "shard"),
+                        Plural.of(status.failedInMinute(), "attempt")));
         status.backlogs().stream()
                 .filter(one -> !one.isEmpty())
                 .forEach(one -> line(out, "backlog", one.kind().label() + ": " + describe(one)));
@@ -226,16 +226,15 @@ public final class StatusReport {
         line(
                 out,
                 "redundancy",
-                String.format(
-                        Locale.ROOT,
-                        "%,d chunks, %s, %s",
-                        redundancy.chunkCount(),
-                        size(redundancy.dataBytes()),
-                        redundancy.recounting()
-                                ? "still being counted, so more may lack shards"
-                                : "counted "
-                                        + Math.round(redundancy.ageMs() / 1_000.0)
-                                        + " s ago"));
+                "%s, %s, %s"
+                        .formatted(
+                                Plural.of(redundancy.chunkCount(), "chunk"),
+                                size(redundancy.dataBytes()),
+                                redundancy.recounting()
+                                        ? "still being counted, so more may lack shards"
+                                        : "counted "
+                                                + Math.round(redundancy.ageMs() / 1_000.0)
+                                                + " s ago"));
         for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             long chunkCountMax =
                     one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);
@@ -283,7 +282,7 @@ public final class StatusReport {
         String unit = backlog.kind().unit();
         return (unit.equals("bytes")
                         ? size(amount)
-                        : String.format(Locale.ROOT, "%,d %s", amount, unit))
+                        : Plural.of(amount, unit.replaceFirst("s$", "")))
                 + ", "
                 + backlog.outlook();
     }

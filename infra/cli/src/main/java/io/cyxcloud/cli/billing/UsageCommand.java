@@ -15,6 +15,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.context.LogHistory;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.RootCredentials;
@@ -193,8 +194,8 @@ public final class UsageCommand implements Callable<Integer> {
                                 spec,
                                 closed.day()
                                         + " closed: "
-                                        + closed.lines().size()
-                                        + " accounts\n"));
+                                        + Plural.of(closed.lines().size(), "account")
+                                        + "\n"));
         if (expired != null) {
             throw new OperatorException(
                     ("the days from %s to %s cannot be closed, because their events have expired."

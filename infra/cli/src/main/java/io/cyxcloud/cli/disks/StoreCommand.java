@@ -3,6 +3,7 @@ package io.cyxcloud.cli.disks;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.machine.disk.Disk;
@@ -137,7 +138,9 @@ public final class StoreCommand implements Callable<Integer> {
             problemCount = store.check(latest, out::println, line -> out.println("note: " + line));
         }
         out.println(
-                problemCount == 0 ? directory + " is intact" : problemCount + " problems found");
+                problemCount == 0
+                        ? directory + " is intact"
+                        : Plural.of(problemCount, "problem") + " found");
         return problemCount == 0 ? 0 : 1;
     }
 

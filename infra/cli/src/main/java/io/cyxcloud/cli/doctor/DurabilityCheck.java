@@ -2,6 +2,7 @@ package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.util.Collection;
 import java.util.List;
@@ -119,10 +120,10 @@ public final class DurabilityCheck {
     private static String abbreviate(List<String> names) {
         return names.size() <= NAMES_SHOWN_MAX
                 ? String.join(", ", names)
-                : "%s and %d more topics"
+                : "%s and %s"
                         .formatted(
                                 String.join(", ", names.subList(0, NAMES_SHOWN_MAX)),
-                                names.size() - NAMES_SHOWN_MAX);
+                                Plural.of(names.size() - NAMES_SHOWN_MAX, "more topic"));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.doctor;
 
 import io.cyxcloud.cli.doctor.Diagnosis.Grade;
+import io.cyxcloud.events.value.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Config;
@@ -44,11 +45,11 @@ final class ReplicaChecks {
                         new Diagnosis(
                                 rejectsWrites ? Grade.PROBLEM : Grade.WARNING,
                                 SUBJECT,
-                                "%s has %d of %d replicas in sync%s"
+                                "%s has %d of %s in sync%s"
                                         .formatted(
                                                 name,
                                                 partition.isr().size(),
-                                                count,
+                                                Plural.of(count, "replica"),
                                                 rejectsWrites ? ", and rejects writes" : ""),
                                 "start the brokers that are down, or wait until they have caught up"));
             }
@@ -68,8 +69,11 @@ final class ReplicaChecks {
     /** Kafka caps {@code min.insync.replicas} at the replica count, so it reports no error. */
     private static Diagnosis tooFew(String topic, int count, int expectedCount, int inSyncMin) {
         String finding =
-                "%s has %d of %d replicas"
-                        .formatted(topic, count, Math.max(expectedCount, inSyncMin));
+                "%s has %d of %s"
+                        .formatted(
+                                topic,
+                                count,
+                                Plural.of(Math.max(expectedCount, inSyncMin), "replica"));
         String advice = "add replicas with kafka-reassign-partitions.sh";
         return count < inSyncMin
                 ? Diagnosis.problem(

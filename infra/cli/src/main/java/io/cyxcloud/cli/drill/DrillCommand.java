@@ -2,6 +2,7 @@ package io.cyxcloud.cli.drill;
 
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.process.LogSetup;
@@ -95,20 +96,20 @@ public final class DrillCommand implements Callable<Integer> {
         return out.append(
                         String.format(
                                 Locale.ROOT,
-                                "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s"
-                                        + " before the disaster: %d of %d objects written since are"
+                                "%s: %s of %s, %s%nrecovery point  %.1f s"
+                                        + " before the disaster: %d of %s written since are"
                                         + " lost%nrecovery time   %.1f s: %.1f s to restore, %.1f s to"
                                         + " start all roles%nsalvaged from disks alone: %d of %d"
                                         + " objects",
                                 report.isFullyRecovered()
                                         ? "fully recovered"
                                         : "RECOVERY INCOMPLETE",
-                                report.objectCount(),
-                                report.objectBytes(),
-                                report.recordCount(),
+                                Plural.of(report.objectCount(), "object"),
+                                Plural.of(report.objectBytes(), "byte"),
+                                Plural.of(report.recordCount(), "record"),
                                 report.recoveryPointMs() / 1e3,
                                 report.lateObjectCount() - report.lateRecoveredCount(),
-                                report.lateObjectCount(),
+                                Plural.of(report.lateObjectCount(), "object"),
                                 report.recoveryMs() / 1e3,
                                 report.importMs() / 1e3,
                                 report.startMs() / 1e3,

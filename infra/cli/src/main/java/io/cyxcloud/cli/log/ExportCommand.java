@@ -7,6 +7,7 @@ import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
@@ -125,6 +126,6 @@ public final class ExportCommand implements Callable<Integer> {
 
     private static String text(StepManifest step) {
         return String.format(
-                Locale.ROOT, "step %d: %,d records", step.number(), step.recordCount());
+                Locale.ROOT, "step %d: %s", step.number(), Plural.of(step.recordCount(), "record"));
     }
 }

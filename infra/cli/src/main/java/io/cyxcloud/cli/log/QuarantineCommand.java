@@ -9,6 +9,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.topic.TopicPrefix;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.log.BrokerLink;
@@ -184,9 +185,7 @@ public final class QuarantineCommand implements Callable<Integer> {
                         QuarantineLog.append(log, new QuarantineAcknowledged(state.recordCount()))
                                 .get();
             }
-            out().printf(
-                            "Acknowledged %,d quarantined %s.%n",
-                            count, count == 1 ? "record" : "records");
+            out().printf("Acknowledged %s.%n", Plural.of(count, "quarantined record"));
             out().flush();
             return 0;
         } catch (ExecutionException e) {

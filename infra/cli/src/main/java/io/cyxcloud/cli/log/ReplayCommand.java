@@ -4,6 +4,7 @@ import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.Checkpoints;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.TimestampArgument;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.replay.Replay;
 import io.cyxcloud.placement.replay.ReplayEnd;
@@ -93,7 +94,7 @@ public final class ReplayCommand implements Callable<Integer> {
         List<String> differences = DigestReport.differences(live, digests);
         differences.forEach(err::println);
         if (toDigests && differences.isEmpty()) {
-            err.println("equal, all " + live.size() + " partitions");
+            err.println("equal, all " + Plural.of(live.size(), "partition"));
         }
         out.flush();
         return differences.isEmpty() ? 0 : 1;

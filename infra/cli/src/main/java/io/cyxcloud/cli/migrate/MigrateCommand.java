@@ -5,6 +5,7 @@ import io.cyxcloud.admin.migration.MigrationApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.migration.core.RunMode;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.migration.IdentityImport;
@@ -158,7 +159,10 @@ public final class MigrateCommand {
             IdentityPlan plan = MinioExport.read(file, rootUser, report::add);
             int count = new IdentityImport(client, dryRun, missingKeys, report::add).run(plan);
             report.print(
-                    "%,d accounts %s".formatted(count, dryRun ? "can be imported" : "imported"));
+                    "%s %s"
+                            .formatted(
+                                    Plural.of(count, "account"),
+                                    dryRun ? "can be imported" : "imported"));
             return report.exitCode();
         }
     }
@@ -205,12 +209,13 @@ public final class MigrateCommand {
     private static String describe(MigrationApi.Detachment result) {
         long problems = result.comparison().totals().problems();
         if (!result.detached()) {
-            return "not detached, because of the %d problems above. Correct them and run 'cyxcloud migrate start' again, or give up what they name with --accept-problems %d"
-                    .formatted(problems, problems);
+            return "not detached, because of the %s above. Correct each and run 'cyxcloud migrate start' again, or give up what is named with --accept-problems %d"
+                    .formatted(Plural.of(problems, "problem"), problems);
         }
         return problems == 0
                 ? "detached"
-                : "detached; what the %d problems above name is given up".formatted(problems);
+                : "detached; what is named by the %s above is given up"
+                        .formatted(Plural.of(problems, "problem"));
     }
 
     private MigrationReport report(@Nullable Path file) {

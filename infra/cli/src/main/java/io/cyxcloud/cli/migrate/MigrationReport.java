@@ -4,6 +4,7 @@ import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.MigrationTotals;
@@ -63,7 +64,7 @@ final class MigrationReport implements AutoCloseable {
     /** Adds the new findings of a running comparison. */
     void addComparison(String bucket, JobApi.Output output) {
         output.lines().forEach(line -> add(AdminJobs.parse(line, MigrationFinding.class)));
-        progress("%s: %,d keys compared".formatted(bucket, output.job().done()));
+        progress("%s: %s compared".formatted(bucket, Plural.of(output.job().done(), "key")));
     }
 
     void finish(String bucket, RunMode mode, MigrationTotals totals) {

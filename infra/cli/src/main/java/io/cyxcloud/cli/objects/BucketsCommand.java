@@ -11,6 +11,7 @@ import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.QuotaOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
@@ -159,11 +160,11 @@ public final class BucketsCommand {
                                                         + " that you may list"));
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
-                "%s: %s; it has %d bytes in %d objects%n",
+                "%s: %s; it has %d bytes in %s%n",
                 name,
                 QuotaOptions.text(new Quota(usage.quotaBytes(), usage.quotaObjects(), 0)),
                 usage.sizeBytes(),
-                usage.objects());
+                Plural.of(usage.objects(), "object"));
         out.flush();
         return 0;
     }

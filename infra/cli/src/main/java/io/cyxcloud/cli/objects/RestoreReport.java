@@ -6,6 +6,7 @@ import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import java.io.PrintWriter;
@@ -84,7 +85,11 @@ final class RestoreReport {
         long keyCount = Math.max(doneCount, stepCount());
         if (keyCount > 0 && nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
             lastProgressNs = nowNs.getAsLong();
-            err.printf(Locale.ROOT, "%,d keys scanned, %,d changes%n", keyCount, changeCount);
+            err.printf(
+                    Locale.ROOT,
+                    "%s scanned, %s%n",
+                    Plural.of(keyCount, "key"),
+                    Plural.of(changeCount, "change"));
             err.flush();
         }
     }
@@ -94,8 +99,8 @@ final class RestoreReport {
         if (unlisted > 0) {
             err.printf(
                     Locale.ROOT,
-                    "%,d keys are missing from this report. In all: %s%n",
-                    unlisted,
+                    "%s missing from this report. In all: %s%n",
+                    Plural.of(unlisted, "key is", "keys are"),
                     result.summary());
             err.flush();
         }
@@ -113,10 +118,10 @@ final class RestoreReport {
             Outcome changed = count(Outcome.PLANNED) > 0 ? Outcome.PLANNED : Outcome.MADE;
             out.printf(
                     Locale.ROOT,
-                    "%,d keys scanned: %s%,d changes %s, %,d overtaken by writes, %,d impossible%n",
-                    result.count(),
+                    "%s scanned: %s%s %s, %,d overtaken by writes, %,d impossible%n",
+                    Plural.of(result.count(), "key"),
                     result.resumed() ? "the job was resumed, so at least " : "",
-                    count(changed),
+                    Plural.of(count(changed), "change"),
                     name(changed),
                     count(Outcome.OVERTAKEN),
                     count(Outcome.IMPOSSIBLE));

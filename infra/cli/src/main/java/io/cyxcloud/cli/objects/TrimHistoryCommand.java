@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.history.HistoryApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,10 +119,10 @@ public final class TrimHistoryCommand implements Callable<Integer> {
     private static String progress(HistoryApi.Space before, HistoryApi.Space now) {
         return String.format(
                 Locale.ROOT,
-                "%.1f MiB of shards deleted, %.1f MiB freed, %d of %d disks full",
+                "%.1f MiB of shards deleted, %.1f MiB freed, %d of %s full",
                 Math.max(0, before.liveBytes() - now.liveBytes()) / MIB,
                 Math.max(0, before.usedBytes() - now.usedBytes()) / MIB,
                 now.fullDisks(),
-                now.disks());
+                Plural.of(now.disks(), "disk"));
     }
 }

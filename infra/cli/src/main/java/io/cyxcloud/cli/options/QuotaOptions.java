@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.admin.bucket.BucketApi;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.runtime.config.ByteSize;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -48,6 +49,6 @@ public final class QuotaOptions {
                                 : new ByteSize(quota.sizeBytesMax()).toString(),
                         quota.objectCountMax() == 0
                                 ? "any number of objects"
-                                : quota.objectCountMax() + " objects");
+                                : Plural.of(quota.objectCountMax(), "object"));
     }
 }

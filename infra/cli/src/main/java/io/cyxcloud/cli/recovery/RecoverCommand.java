@@ -9,6 +9,7 @@ import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.Roster;
@@ -358,8 +359,8 @@ public final class RecoverCommand implements Callable<Integer> {
             int count = onDisks.unreadableCount();
             if (count > 0) {
                 progress(
-                        count
-                                + " files have too few shards to be read. They are unfinished writes,"
+                        Plural.of(count, "file has", "files have")
+                                + " too few shards to be read. Such files are unfinished writes,"
                                 + " unless disks are missing: check the recovery point");
             }
         }

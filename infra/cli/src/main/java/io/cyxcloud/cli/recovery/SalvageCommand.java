@@ -3,6 +3,7 @@ package io.cyxcloud.cli.recovery;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.cli.options.EndpointOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.keys.ClientKey;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.machine.disk.Disk;
@@ -123,8 +124,8 @@ public final class SalvageCommand implements Callable<Integer> {
             Terminal.print(spec, json ? EventJson.render(report) : text(report));
             if (report.unidentifiedCount() > 0) {
                 err.printf(
-                        "%,d streams could not be identified. They are objects whose disks or key are missing, or else annotations and the remains of interrupted writes and deletions%n",
-                        report.unidentifiedCount());
+                        "%s could not be identified. Such streams are objects whose disks or key are missing, or else annotations and the remains of interrupted writes and deletions%n",
+                        Plural.of(report.unidentifiedCount(), "stream"));
             }
             return !report.isComplete()
                     ? 1
@@ -189,16 +190,16 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private static String text(SalvageReport report) {
-        return "%,d versions of %,d objects recovered, %,d bytes; %,d failed\n%,d streams: %,d unlabelled, %,d incomplete; %,d inline bodies from the log%s"
+        return "%s of %s recovered, %s; %,d failed\n%s: %,d unlabelled, %,d incomplete; %s from the log%s"
                 .formatted(
-                        report.versionCount(),
-                        report.objectCount(),
-                        report.byteCount(),
+                        Plural.of(report.versionCount(), "version"),
+                        Plural.of(report.objectCount(), "object"),
+                        Plural.of(report.byteCount(), "byte"),
                         report.failedCount(),
-                        report.streamCount(),
+                        Plural.of(report.streamCount(), "stream"),
                         report.unlabelledCount(),
                         report.incompleteCount(),
-                        report.loggedCount(),
+                        Plural.of(report.loggedCount(), "inline body", "inline bodies"),
                         report.backupFailed()
                                 ? "\nincomplete: the log's backup could not be read; see above"
                                 : "");

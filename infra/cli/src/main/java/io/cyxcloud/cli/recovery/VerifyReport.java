@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.tools.audit.Audit;
 import io.cyxcloud.tools.audit.core.Finding;
 import io.cyxcloud.tools.audit.core.StreamUse;
@@ -55,14 +56,13 @@ final class VerifyReport {
     }
 
     private static String counts(Audit.Result result) {
-        return String.format(
-                Locale.ROOT,
-                "%,d streams, %,d chunks, %,d shards; %,d inventory entries; %,d bytes read",
-                result.streams(),
-                result.chunks(),
-                result.shards(),
-                result.inventoried(),
-                result.bytesRead());
+        return "%s, %s, %s; %s; %s read"
+                .formatted(
+                        Plural.of(result.streams(), "stream"),
+                        Plural.of(result.chunks(), "chunk"),
+                        Plural.of(result.shards(), "shard"),
+                        Plural.of(result.inventoried(), "inventory entry", "inventory entries"),
+                        Plural.of(result.bytesRead(), "byte"));
     }
 
     static String text(Finding finding) {

@@ -4,6 +4,7 @@ import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
@@ -393,7 +394,7 @@ public final class KeysCommand implements Callable<Integer> {
                     KeyFile.restore(file, keys, newPassphrase);
                     return keys.summaries().size();
                 });
-        System.out.println("recovered " + file + " with " + count + " keys");
+        System.out.println("recovered " + file + " with " + Plural.of(count, "key"));
         return 0;
     }
 }

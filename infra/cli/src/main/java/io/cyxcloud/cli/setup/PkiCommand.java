@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.ServerOptions;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
@@ -136,7 +137,7 @@ public final class PkiCommand implements Callable<Integer> {
             out().println("renewed " + access.change(ca -> ca.renew(holder)).certificate());
         }
         if (holders.isEmpty()) {
-            out().println("no certificate expires within " + withinDays + " days");
+            out().println("no certificate expires within " + Plural.of(withinDays, "day"));
         }
         return 0;
     }

@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.log.LoggedSchemas;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
@@ -149,11 +150,7 @@ public final class TopicsCommand implements Callable<Integer> {
     private record TopicRow(String name, int partitionCount, String description) {
         String text() {
             String partitions =
-                    switch (partitionCount) {
-                        case 0 -> "missing";
-                        case 1 -> "1 partition";
-                        default -> partitionCount + " partitions";
-                    };
+                    partitionCount == 0 ? "missing" : Plural.of(partitionCount, "partition");
             return "%-22s %-13s %s".formatted(name, partitions, description);
         }
     }

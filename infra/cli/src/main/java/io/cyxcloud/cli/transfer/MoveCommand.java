@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.transfer;
 
 import io.cyxcloud.cli.transfer.CopyArguments.Source;
+import io.cyxcloud.events.value.Plural;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,7 +36,7 @@ public final class MoveCommand implements Callable<Integer> {
     private record Done(long moved, long failed, long bytes, double seconds) {
         @Override
         public String toString() {
-            return "%,d of %,d files moved".formatted(moved, moved + failed);
+            return "%,d of %s moved".formatted(moved, Plural.of(moved + failed, "file"));
         }
     }
 

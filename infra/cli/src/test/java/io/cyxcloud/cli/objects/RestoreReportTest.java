@@ -56,6 +56,6 @@ class RestoreReportTest {
         report.step(new RestoreStep("l", "delete", Outcome.IMPOSSIBLE, ""));
         report.keysScanned(5);
         assertThat(progress.toString().lines())
-                .containsExactly("1 keys scanned, 1 changes", "5 keys scanned, 1 changes");
+                .containsExactly("1 key scanned, 1 change", "5 keys scanned, 1 change");
     }
 }

@@ -161,7 +161,7 @@ function histogram(redundancy) {
       return el(
         'div',
         {class: 'levels'},
-        el('h3', {}, `${one.name}, ${one.shards} shards`),
+        el('h3', {}, `${one.name}, ${plural(one.shards, 'shard')}`),
         one.levels.map(level => {
           const fullyRedundant = level.available === level.shards && level.lossesSurvived > 0;
           const kind = level.settling

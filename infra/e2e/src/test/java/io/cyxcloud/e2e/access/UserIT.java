@@ -110,12 +110,12 @@ class UserIT {
 
     /** Tests a user quota and then a bucket quota. */
     private void quotas(S3AsyncClient annS3) {
-        assertThat(ok("quota", "ann", "--objects", "1").out()).contains("1 objects");
+        assertThat(ok("quota", "ann", "--objects", "1").out()).contains("1 object");
         awaitQuotaExceeded(annS3);
         ok("quota", "ann", "--objects", "0");
         String[] bucketQuota = {"bucket", "quota", "of-ann", "--data", data.toString()};
         assertThat(run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "5"))).out())
-                .contains("up to 5 and any number of objects", "it has 4 bytes in 1 objects");
+                .contains("up to 5 and any number of objects", "it has 4 bytes in 1 object");
         awaitQuotaExceeded(annS3);
         run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "0")));
         Awaitility.await()

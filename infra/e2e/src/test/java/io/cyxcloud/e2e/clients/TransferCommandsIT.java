@@ -81,7 +81,7 @@ class TransferCommandsIT {
         assertThat(cli("mirror", "--delete", "--dry-run", back.toString(), remote).lines())
                 .containsExactly("copy a b/new", "delete large");
         assertThat(cli("mirror", "--delete", back.toString(), remote))
-                .contains("1 of 1 files copied", "2 unchanged, 1 deleted");
+                .contains("1 of 1 file copied", "2 unchanged, 1 deleted");
         assertThat(cli("cp", "-r", remote, BUCKET + "/again")).contains("3 of 3 files copied");
 
         copyDirect(back, remote);
@@ -404,7 +404,7 @@ class TransferCommandsIT {
 
     private void copySingleFile(Path tree) {
         Path file = tree.resolve("a b/\u00e4");
-        assertThat(cli("cp", file.toString(), BUCKET + "/one/")).contains("1 of 1 files copied");
+        assertThat(cli("cp", file.toString(), BUCKET + "/one/")).contains("1 of 1 file copied");
         Path back = directory.resolve("one");
         assertThat(cli("cp", BUCKET + "/one/\u00e4", back.toString())).contains("1 of 1");
         assertThat(back).hasSameBinaryContentAs(file);

@@ -206,7 +206,7 @@ class LogReplicasIT {
             assertThatThrownBy(() -> admin.deleteRecords(used).all().get())
                     .hasCauseInstanceOf(OffsetOutOfRangeException.class);
         }
-        assertThat(progress).contains("padded 1 of 1 offsets before the checkpoint");
+        assertThat(progress).contains("padded 1 of 1 offset before the checkpoint");
         step("skipped offsets");
     }
 

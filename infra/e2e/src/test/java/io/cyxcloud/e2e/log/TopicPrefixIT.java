@@ -89,9 +89,10 @@ class TopicPrefixIT {
         String[] destroy = {"keys", "destroy", old, "--yes", "--set", "ingest.lease=1ms"};
 
         assertThat(cluster.run(1, destroy))
-                .contains("4 object versions need", "1 secrets need", "backup files need");
+                .contains("4 object versions need", "1 secret needs")
+                .containsPattern("backup (files need|file needs)");
         assertThat(cluster.run(0, "keys", "rewrap"))
-                .contains("rewrapped 4 object versions, 1 secrets");
+                .contains("rewrapped 4 object versions, 1 secret and");
         // The secret's event becomes visible with the next commit, and the leader may have been
         // writing a file with the old version.
         await().atMost(TestServer.WAIT_MAX.multipliedBy(3))

@@ -293,7 +293,7 @@ class DisasterIT {
         Files.createSymbolicLink(parent.resolve("only"), only.root());
         StringWriter output = new StringWriter();
         assertThat(Commands.run(output, "salvage", parent.toString(), "--to=" + to)).isNotZero();
-        assertThat(output.toString()).contains("streams could not be identified");
+        assertThat(output.toString()).containsPattern("streams? could not be identified");
         assertThat(
                         Commands.output(
                                 1,

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.log;
 
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.kafka.broker.LogMetadata;
 import io.cyxcloud.kafka.broker.LogStateReader;
@@ -161,7 +162,8 @@ public final class LogReplicas implements AutoCloseable {
         }
         int voterCount = log.get().voters().size();
         return log.get().topics().isEmpty() && voterCount < quota
-                ? Optional.of("the log has %d of %d replicas".formatted(voterCount, quota))
+                ? Optional.of(
+                        "the log has %d of %s".formatted(voterCount, Plural.of(quota, "replica")))
                 : Optional.empty();
     }
 

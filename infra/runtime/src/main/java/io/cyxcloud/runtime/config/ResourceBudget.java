@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.server.PlacementConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.lang.management.ManagementFactory;
@@ -47,9 +48,8 @@ public record ResourceBudget(int cores, long limitBytes, long heapBytes, long di
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%d %s, %,d of %,d MiB (heap %,d, buffers %,d, caches %,d)",
-                    budget.cores,
-                    budget.cores == 1 ? "core" : "cores",
+                    "%s, %,d of %,d MiB (heap %,d, buffers %,d, caches %,d)",
+                    Plural.of(budget.cores, "core"),
                     totalBytes() / MIB,
                     budget.limitBytes / MIB,
                     budget.heapBytes / MIB,

@@ -5,6 +5,7 @@ import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -84,8 +85,11 @@ public final class BrokerLink implements AutoCloseable {
             return registered >= count
                     ? Optional.empty()
                     : Optional.of(
-                            "fewer than %d brokers at %s: %d registered"
-                                    .formatted(count, config.bootstrapServers(), registered));
+                            "fewer than %s at %s: %d registered"
+                                    .formatted(
+                                            Plural.of(count, "broker"),
+                                            config.bootstrapServers(),
+                                            registered));
         });
     }
 

@@ -6,6 +6,7 @@ import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.server.PlacementService;
@@ -43,8 +44,8 @@ public record RequiredTopic(
                     Topics.LOG_BINDINGS,
                     "limited: one record",
                     Topics.LOG_INTEGRITY,
-                    "truncated: %d records before the last incident"
-                            .formatted(IntegrityState.RECORDS_KEPT));
+                    "truncated: %s before the last incident"
+                            .formatted(Plural.of(IntegrityState.RECORDS_KEPT, "record")));
 
     public RequiredTopic {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

@@ -7,6 +7,7 @@ import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.restore.LogRestore;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.kafka.broker.JournalFile;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -55,11 +56,13 @@ public final class LogRecovery {
                 lines.add("recovery point: none, because there was no backup");
             } else {
                 String files =
-                        (checkpoint == 0 ? "" : "a checkpoint and ")
-                                + stepCount
-                                + (stepCount == 1 ? " step" : " steps");
+                        (checkpoint == 0 ? "" : "a checkpoint and ") + Plural.of(stepCount, "step");
                 lines.add("%s of log %s from %s".formatted(files, log, source));
-                lines.add("%d rows and %d records".formatted(rowCount, recordCount));
+                lines.add(
+                        "%s and %s"
+                                .formatted(
+                                        Plural.of(rowCount, "row"),
+                                        Plural.of(recordCount, "record")));
                 lines.add("recovery point: " + Instant.ofEpochMilli(recoveryPointMs));
             }
             damage.forEach(file -> lines.add("not used: " + file));

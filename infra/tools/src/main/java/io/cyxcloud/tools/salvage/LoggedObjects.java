@@ -13,6 +13,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.SystemBucket;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.row.ObjectRow;
@@ -91,8 +92,8 @@ final class LoggedObjects {
                 read.fail("after %s: %s".formatted(end, plan.loss()), progress);
             } else if (read.unreadableCount > 0) {
                 progress.accept(
-                        "%d files of the log's backup have too few shards. They are unfinished writes, or else changes after %s"
-                                .formatted(read.unreadableCount, end));
+                        "too few shards remain of %s of the log's backup. Such files are unfinished writes, or else changes after %s"
+                                .formatted(Plural.of(read.unreadableCount, "file"), end));
             }
             return read;
         } catch (ScratchException e) {

@@ -12,6 +12,7 @@ import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.PackShape;
 import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.InlineBodies;
@@ -101,13 +102,15 @@ public final class Salvage implements AutoCloseable {
 
     /** Restores the selected objects to the target. */
     public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
-        progress.accept("reading stream labels on %d disks".formatted(disks.count()));
+        progress.accept("reading stream labels on %s".formatted(Plural.of(disks.count(), "disk")));
         scanner.run();
         LoggedObjects logged = LoggedObjects.read(backup, scratch, found, progress);
         SalvagePlan plan = new SalvagePlan(found, selection, scratch, progress);
         progress.accept(
-                "found %,d objects; restoring %,d versions"
-                        .formatted(plan.objectCount(), plan.versionCount()));
+                "found %s; restoring %s"
+                        .formatted(
+                                Plural.of(plan.objectCount(), "object"),
+                                Plural.of(plan.versionCount(), "version")));
         List<String> missing =
                 selection.buckets().stream()
                         .filter(name -> !plan.buckets().contains(name))

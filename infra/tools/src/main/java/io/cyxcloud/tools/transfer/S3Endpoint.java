@@ -2,6 +2,7 @@ package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
@@ -252,10 +253,10 @@ public final class S3Endpoint implements AutoCloseable {
                         .all("Error");
         if (!errors.isEmpty()) {
             throw new OperatorException(
-                    "%d of %d objects could not be deleted: %s: %s"
+                    "%d of %s could not be deleted: %s: %s"
                             .formatted(
                                     errors.size(),
-                                    all.size(),
+                                    Plural.of(all.size(), "object"),
                                     errors.getFirst().childText("Key"),
                                     errors.getFirst().childText("Message")));
         }

@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
+import io.cyxcloud.events.value.Plural;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Executors;
@@ -33,9 +34,9 @@ public final class TransferProgress implements AutoCloseable {
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%,d of %,d files copied, %,.1f MiB in %.1f s",
+                    "%,d of %s copied, %,.1f MiB in %.1f s",
                     copied,
-                    copied + failed,
+                    Plural.of(copied + failed, "file"),
                     bytes / MIB,
                     seconds);
         }
@@ -92,12 +93,12 @@ public final class TransferProgress implements AutoCloseable {
         double perSecond = done * 1e9 / Math.max(1, elapsedNs);
         return String.format(
                 Locale.ROOT,
-                "[%s%s] %3.0f %%  %,d of %,d files  %,.1f of %,.1f MiB  %,.1f MiB/s%s",
+                "[%s%s] %3.0f %%  %,d of %s  %,.1f of %,.1f MiB  %,.1f MiB/s%s",
                 "#".repeat(filled),
                 ".".repeat(BAR_WIDTH - filled),
                 part * 100,
                 files.sum(),
-                fileTotal,
+                Plural.of(fileTotal, "file"),
                 done / MIB,
                 byteTotal / MIB,
                 perSecond / MIB,

@@ -3,6 +3,7 @@ package io.cyxcloud.backup.files;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
@@ -171,8 +172,11 @@ final class RangeListing {
     IOException outage() {
         Map.Entry<DiskId, String> first = unreachable.entrySet().iterator().next();
         return new IOException(
-                "cannot read the log's backup: %d of %d disks do not respond (%s: %s)"
+                "cannot read the log's backup: %d of %s not respond (%s: %s)"
                         .formatted(
-                                unreachable.size(), diskCount, first.getKey(), first.getValue()));
+                                unreachable.size(),
+                                Plural.of(diskCount, "disk does", "disks do"),
+                                first.getKey(),
+                                first.getValue()));
     }
 }

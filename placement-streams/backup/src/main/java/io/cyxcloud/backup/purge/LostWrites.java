@@ -6,6 +6,7 @@ import io.cyxcloud.events.chunk.ShardState;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.SystemBucket;
@@ -138,8 +139,8 @@ final class LostWrites {
         return searched.containsAll(left) && !map.disks().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "the search of the disks for lost writes (%d shards so far)"
-                                .formatted(comparedCount));
+                        "the search of the disks for lost writes (%s so far)"
+                                .formatted(Plural.of(comparedCount, "shard")));
     }
 
     /** Returns whether an operator has given the shards up. */

@@ -15,6 +15,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
@@ -120,8 +121,10 @@ public final class LogRestore {
         try (LogWriter writer = new LogWriter(kafka, admin, progress)) {
             writer.startAt(starts);
             progress.accept(
-                    "restoring %,d records and %,d rows"
-                            .formatted(plan.recordCount(), plan.rowCount()));
+                    "restoring %s and %s"
+                            .formatted(
+                                    Plural.of(plan.recordCount(), "record"),
+                                    Plural.of(plan.rowCount(), "row")));
             records.read(writer::append);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);

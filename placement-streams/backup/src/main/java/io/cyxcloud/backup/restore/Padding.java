@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.restore;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
@@ -92,8 +93,9 @@ final class Padding {
                 }
                 if (finished == null || count == 0) {
                     progress.accept(
-                            "padded %,d of %,d offsets before the checkpoint"
-                                    .formatted(padding.doneCount.get(), total));
+                            "padded %,d of %s before the checkpoint"
+                                    .formatted(
+                                            padding.doneCount.get(), Plural.of(total, "offset")));
                 }
             }
         } catch (ExecutionException e) {

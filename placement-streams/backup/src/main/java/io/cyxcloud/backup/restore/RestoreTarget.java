@@ -3,6 +3,7 @@ package io.cyxcloud.backup.restore;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
@@ -98,7 +99,7 @@ final class RestoreTarget {
         ends(ours)
                 .forEach((partition, end) -> {
                     if (end > 0) {
-                        throw notEmpty(partition + " has " + end + " records");
+                        throw notEmpty(partition + " has " + Plural.of(end, "record"));
                     }
                     counts.merge(partition.topic(), 1, Integer::sum);
                 });
@@ -106,8 +107,11 @@ final class RestoreTarget {
             int count = counts.getOrDefault(topic.name(), expectedCount);
             if (count != expectedCount) {
                 throw notEmpty(
-                        "%s has %d partitions, but the restored log has %d"
-                                .formatted(topic.name(), count, expectedCount));
+                        "%s has %s, but the restored log has %d"
+                                .formatted(
+                                        topic.name(),
+                                        Plural.of(count, "partition"),
+                                        expectedCount));
             }
         });
     }

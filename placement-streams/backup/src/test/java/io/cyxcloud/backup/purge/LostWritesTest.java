@@ -59,7 +59,7 @@ class LostWritesTest implements LostWrites.Disks {
     void anUnreportedShardIsKeptAndAwaitedUntilItIsForgotten() throws Exception {
         IntStream.range(0, LostWrites.COMPARED_PER_POLL_MAX).forEach(_ -> recorded.add(store()));
         ShardId shard = store();
-        assertThat(lost.search(MAP).orElseThrow()).contains("100000 shards so far");
+        assertThat(lost.search(MAP).orElseThrow()).contains("100,000 shards so far");
         assertThat(lost.search(MAP).orElseThrow()).contains("(1 of", "--forget lost-writes");
         nowNs += LostWrites.GRACE_NS;
         assertThat(lost.search(MAP)).isPresent();

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.quota;
 
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -31,12 +32,12 @@ final class QuotaHeadroom {
         if (isAbove(total.sizeBytes(), quota.sizeBytesMax())
                 || isAbove(total.objectCount(), quota.objectCountMax())) {
             throw S3Error.QUOTA_EXCEEDED.failure(
-                    "%s may hold %s. Current usage is %d bytes in %d objects, and this request would exceed the quota."
+                    "%s may hold %s. Current usage is %d bytes in %s, and this request would exceed the quota."
                             .formatted(
                                     subject,
                                     describeLimits(),
                                     stored.sizeBytes(),
-                                    stored.objectCount()));
+                                    Plural.of(stored.objectCount(), "object")));
         }
         stored = total;
     }
@@ -51,7 +52,7 @@ final class QuotaHeadroom {
             limits.add(quota.sizeBytesMax() + " bytes");
         }
         if (quota.objectCountMax() > 0) {
-            limits.add(quota.objectCountMax() + " objects");
+            limits.add(Plural.of(quota.objectCountMax(), "object"));
         }
         return String.join(" and ", limits);
     }

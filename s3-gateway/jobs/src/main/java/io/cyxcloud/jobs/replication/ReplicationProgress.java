@@ -6,6 +6,7 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.query.ExceptedVersion;
@@ -146,20 +147,20 @@ public record ReplicationProgress(
     public String describe() {
         return String.format(
                 Locale.ROOT,
-                "%s -> %s/%s: %s%s; %,d versions pending (%,d bytes), %,d failed%s%s",
+                "%s -> %s/%s: %s%s; %s pending (%s), %,d failed%s%s",
                 bucket,
                 endpoint,
                 targetBucket,
                 switch (state) {
                     case NO_RULES -> "no rules; ";
-                    case COMPARING -> scannedKeys + " keys compared so far; ";
+                    case COMPARING -> Plural.of(scannedKeys, "key") + " compared so far; ";
                     case COMPARED, PAUSED -> "";
                 },
                 recoveryPointMs == 0
                         ? "no recovery point yet"
                         : "recovery point " + Instant.ofEpochMilli(recoveryPointMs),
-                pendingVersions,
-                pendingBytes,
+                Plural.of(pendingVersions, "version"),
+                Plural.of(pendingBytes, "byte"),
                 failedVersions,
                 problem.isEmpty() ? "" : "; " + problem,
                 exceptionCount == 0 ? "" : "; " + describeExceptions());

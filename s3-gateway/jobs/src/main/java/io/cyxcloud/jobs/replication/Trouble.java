@@ -4,9 +4,9 @@ import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.events.value.Plural;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * What needs an operator in a replication. The worker saves it with the job, so that the cluster's
@@ -55,6 +55,6 @@ public record Trouble(long failingSinceMs, long exceptionCount) {
     }
 
     static String exceptions(long count) {
-        return String.format(Locale.ROOT, "%,d exception%s", count, count == 1 ? "" : "s");
+        return Plural.of(count, "exception");
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.engine;
 
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.engine.index.RocksIndex;
 import io.cyxcloud.shardstore.engine.index.ShardIndex;
@@ -177,7 +178,8 @@ public final class OfflineDiskInspector implements AutoCloseable {
             }
         }
         if (pendingCount > 0) {
-            warnings.accept(pendingCount + " shards changed after the index's checkpoint");
+            warnings.accept(
+                    Plural.of(pendingCount, "shard") + " changed after the index's checkpoint");
         }
         checkLiveBytes(live, counted);
         return count[0];

@@ -9,6 +9,7 @@ import io.cyxcloud.events.quarantine.QuarantineEvent.QuarantineAcknowledged;
 import io.cyxcloud.events.quarantine.QuarantineEvent.RecordsQuarantined;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -89,10 +90,9 @@ public final class Quarantine {
         if (latest != null && recordCount > acknowledgedCount) {
             long count = recordCount - acknowledgedCount;
             String message =
-                    "%,d foreign %s quarantined, the last at %s/%d (%s): inspect with 'cyxcloud quarantine', then run 'cyxcloud quarantine --ack'"
+                    "%s quarantined, the last at %s/%d (%s): inspect with 'cyxcloud quarantine', then run 'cyxcloud quarantine --ack'"
                             .formatted(
-                                    count,
-                                    count == 1 ? "record" : "records",
+                                    Plural.of(count, "foreign record"),
                                     name(latest.topic(), latest.partition()),
                                     latest.lastOffset(),
                                     latest.reason());

@@ -4,6 +4,7 @@ import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.Plural;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +31,10 @@ public record DiskSpace(List<Heartbeat> heartbeats) {
             return Optional.empty();
         }
         String message =
-                "%d of %d disks are full: delete objects and run 'cyxcloud trim-history'"
-                                .formatted(fullCount, map.disks().size())
+                "%d of %s full: delete objects and run 'cyxcloud trim-history'"
+                                .formatted(
+                                        fullCount,
+                                        Plural.of(map.disks().size(), "disk is", "disks are"))
                         + " to free their space now, or add capacity";
         return Optional.of(new Alert(AlertKind.DISKS_FULL, false, message));
     }

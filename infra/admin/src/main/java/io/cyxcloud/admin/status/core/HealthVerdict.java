@@ -3,6 +3,7 @@ package io.cyxcloud.admin.status.core;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import java.util.ArrayList;
@@ -161,8 +162,14 @@ public record HealthVerdict(State state, List<String> reasons) {
         int usable = StandardClass.storableShards(map, disk -> disk.health().acceptsShards());
         if (members > 0 && usable < needed) {
             critical.add(
-                    "%d disks accept shards: a write of class %s needs %d"
-                                    .formatted(map.healthyCount(), standard.name(), needed)
+                    "%s shards: a write of class %s needs %d"
+                                    .formatted(
+                                            Plural.of(
+                                                    map.healthyCount(),
+                                                    "disk accepts",
+                                                    "disks accept"),
+                                            standard.name(),
+                                            needed)
                             + (usable < map.healthyCount() ? ", spread over more machines" : ""));
         }
     }
@@ -180,7 +187,7 @@ public record HealthVerdict(State state, List<String> reasons) {
 
     private static void add(List<String> reasons, long count, String one, String many) {
         if (count > 0) {
-            reasons.add(count + " " + (count == 1 ? one : many));
+            reasons.add(Plural.of(count, one, many));
         }
     }
 }

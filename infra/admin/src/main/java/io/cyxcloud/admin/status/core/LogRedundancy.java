@@ -2,6 +2,7 @@ package io.cyxcloud.admin.status.core;
 
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.integrity.AlertKind;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
 import java.util.List;
 import java.util.Map;
@@ -83,12 +84,8 @@ public record LogRedundancy(List<Replica> replicas, List<Partition> partitions) 
                 replicas.stream()
                         .map(one -> one.name() + (one.live() ? "" : " (down)"))
                         .collect(Collectors.joining(", "));
-        return "%d of %d %s in sync on %s"
-                .formatted(
-                        inSyncCount(),
-                        replicaCount(),
-                        replicaCount() == 1 ? "replica" : "replicas",
-                        places);
+        return "%d of %s in sync on %s"
+                .formatted(inSyncCount(), Plural.of(replicaCount(), "replica"), places);
     }
 
     /** Returns an alert while a replica is down or behind. A first copy is not an incident. */

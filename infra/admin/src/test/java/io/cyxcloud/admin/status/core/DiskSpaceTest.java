@@ -23,7 +23,7 @@ final class DiskSpaceTest {
 
         var _ = membership.onHeartbeat(heartbeat(0, 100, 0, "disk lost; disk full"), 2_000);
         assertThat(DiskSpace.alert(membership.map()).orElseThrow().message())
-                .contains("1 of 1 disks are full", "trim-history");
+                .contains("1 of 1 disk is full", "trim-history");
 
         var _ = membership.onHeartbeat(heartbeat(0, 50, 50, "disk lost"), 3_000);
         assertThat(DiskSpace.alert(membership.map())).isEmpty();

@@ -4,6 +4,7 @@ import io.cyxcloud.events.purge.PurgeEvent.InstanceReported;
 import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.api.query.Remnant;
 import io.cyxcloud.placement.api.query.RemnantKind;
 import java.time.Instant;
@@ -102,7 +103,8 @@ public final class RemnantReport {
                         .map(disk -> isUp(disk, map) ? disk.value() : disk.value() + " (down)")
                         .collect(Collectors.joining(", "));
         return disks.size() > DISKS_SHOWN_MAX
-                ? "%s and %d more disks".formatted(shown, disks.size() - DISKS_SHOWN_MAX)
+                ? "%s and %s"
+                        .formatted(shown, Plural.of(disks.size() - DISKS_SHOWN_MAX, "more disk"))
                 : shown;
     }
 

@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
@@ -123,7 +124,7 @@ public record Protection(
 
     /** Returns text such as {@code 2 disks}. */
     public static String counted(int count, FailureDomain kind) {
-        return count + " " + noun(kind) + (count == 1 ? "" : "s");
+        return Plural.of(count, noun(kind));
     }
 
     /** Returns the users' term for a failure domain. */

@@ -4,6 +4,7 @@ import io.cyxcloud.events.log.BurstClient;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Plural;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -103,8 +104,8 @@ public final class KafkaChangelogs implements Changelogs {
             long remaining = end.getValue() - (at == null ? 0 : at.offset());
             if (remaining > 0) {
                 throw new IOException(
-                        "%,d records of %s must be folded first"
-                                .formatted(remaining, end.getKey()));
+                        "%s of %s must be folded first"
+                                .formatted(Plural.of(remaining, "record"), end.getKey()));
             }
         }
         turns.remove(changelog, turn);

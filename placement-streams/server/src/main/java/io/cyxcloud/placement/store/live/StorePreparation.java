@@ -1,12 +1,12 @@
 package io.cyxcloud.placement.store.live;
 
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.placement.store.CheckpointSource.Image;
 import io.cyxcloud.placement.store.RocksStore;
 import io.cyxcloud.placement.store.live.Changelogs.Extent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CancellationException;
@@ -209,10 +209,8 @@ record StorePreparation(
                 }
                 if (rowCount[0] % ROWS_PER_REPORT == 0) {
                     progress.accept(
-                            String.format(
-                                    Locale.ROOT,
-                                    "has loaded %,d rows from a checkpoint",
-                                    rowCount[0]));
+                            "has loaded %s from a checkpoint"
+                                    .formatted(Plural.of(rowCount[0], "row")));
                 }
                 rowCount[0]++;
                 sink.accept(key, value);

@@ -1,6 +1,6 @@
 package io.cyxcloud.jobs.migration.core;
 
-import java.util.Locale;
+import io.cyxcloud.events.value.Plural;
 
 /**
  * The counts of a run.
@@ -29,13 +29,12 @@ public record MigrationTotals(long keys, long versions, long bytes, long problem
     public String describe(RunMode mode) {
         String verb =
                 mode == RunMode.COPY ? "copied" : mode == RunMode.DRY_RUN ? "to copy" : "verified";
-        return String.format(
-                Locale.ROOT,
-                "%,d keys, %,d versions %s (%,d bytes), %,d problems",
-                keys,
-                versions,
-                verb,
-                bytes,
-                problems);
+        return "%s, %s %s (%s), %s"
+                .formatted(
+                        Plural.of(keys, "key"),
+                        Plural.of(versions, "version"),
+                        verb,
+                        Plural.of(bytes, "byte"),
+                        Plural.of(problems, "problem"));
     }
 }
