@@ -56,6 +56,7 @@ import io.cyxcloud.runtime.config.ConfigException;
 import io.cyxcloud.runtime.config.Spelling;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
+import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +159,7 @@ public final class CyxCloud {
     private boolean version;
 
     public static void main(String[] arguments) {
+        VectorModule.load();
         int status = commandLineFor(arguments).execute(arguments);
         ClassArchive.onExit(status == 0);
         System.exit(status);

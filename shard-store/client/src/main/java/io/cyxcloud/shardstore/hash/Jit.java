@@ -33,6 +33,12 @@ public final class Jit {
      * optimizing compiler it allocates every vector, and is far slower than scalar code.
      */
     public static boolean compilesVectors() {
-        return optimizes() && ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
+        try {
+            // The module may have been loaded after the boot layer.
+            var _ = Class.forName("jdk.incubator.vector.Vector", false, Jit.class.getClassLoader());
+            return optimizes();
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
     }
 }
