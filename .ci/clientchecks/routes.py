@@ -50,8 +50,8 @@ def http(work, *options):
             output = log.read().decode("utf-8", "replace")
             return "Ready in" in output and re.search(r"(?m)^  console +(http\S+:(\d+))", output)
 
-        # The console starts after the server is ready.
-        wait_until(lambda: console() and listens(int(console()[2])), process, log, START_SECONDS_MAX)
+        wait_until(console, process, log, START_SECONDS_MAX)
+        require(listens(int(console()[2])), "the server was ready before its console listened")
         endpoint = f"http://127.0.0.1:{port}"
         yield Route("http", endpoint, read_keys(disks[0]), data=disks[0], console=console()[1])
 

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class CyxCloudTest {
@@ -233,5 +235,19 @@ class CyxCloudTest {
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--address=9000, expected :PORT",
+        "--address=:9002, --port and --address",
+        "--console-address=:http, --console-address",
+        "--console-address=:9000, different ports",
+        "d{1..4}, three dots"
+    })
+    void badServerArgumentsCreateNothing(String argument, String message, @TempDir Path parent) {
+        assertThat(run("server", "--port=9000", parent + "/d{1...2}", argument)).isEqualTo(1);
+        assertThat(err.toString()).contains(message);
+        assertThat(parent).isEmptyDirectory();
     }
 }

@@ -10,4 +10,6 @@
   <logger name="kafka.server.ReplicaFetcherThread" level="ERROR"/>
   <logger name="org.apache.kafka.controller.QuorumController" level="ERROR"/>
   <logger name="org.apache.kafka.raft.KafkaRaftClient" level="ERROR"/>
+  <!-- Warns while the machine for a standby is still joining. `status` reports absent machines. -->
+  <logger name="org.apache.kafka.streams.processor.internals.assignment.DefaultStandbyTaskAssignor" level="ERROR"/>
 </included>

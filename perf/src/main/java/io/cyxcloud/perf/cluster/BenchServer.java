@@ -3,6 +3,7 @@ package io.cyxcloud.perf.cluster;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.runtime.process.ServerLog;
 import io.cyxcloud.server.machine.MachineOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -58,6 +59,11 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
         }
         command.add("--port=" + MachineOptions.freePort());
         ProcessBuilder builder = isolated(command, directory);
+        // Benchmarks read the details. An older checkout prints them anyway, and rejects the
+        // variable.
+        if (home.equals(HOME)) {
+            builder.environment().put(ServerLog.VARIABLE, "-");
+        }
         ServerProcess process = new ServerProcess(name, builder, directory.resolve("output"));
         try {
             process.await(() -> process.output().contains("Ready in"));
@@ -83,6 +89,7 @@ public record BenchServer(URI endpoint, AwsCredentials credentials, ServerProces
                 .keySet()
                 .removeIf(key ->
                         key.equals("AWS_ENDPOINT_URL")
+                                || key.startsWith("MINIO_")
                                 || (key.startsWith("CYXCLOUD_") && !key.equals(JAVA_OPTIONS)));
         return builder;
     }

@@ -3,6 +3,7 @@ package io.cyxcloud.cli.roles;
 import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.cli.status.StatusCommand;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.ConfigLoader;
@@ -10,7 +11,10 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
 import io.cyxcloud.runtime.process.IdleMemory;
 import io.cyxcloud.runtime.process.LogSetup;
+import io.cyxcloud.runtime.process.ServerLog;
 import io.cyxcloud.runtime.process.ShutdownSignal;
+import io.cyxcloud.server.machine.DiskArguments;
+import io.cyxcloud.server.machine.ListenAddress;
 import io.cyxcloud.server.machine.Machine;
 import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.server.machine.ServerEnvironment;
@@ -38,17 +42,20 @@ import picocli.CommandLine.Parameters;
                     + " with one more directory. To replace one, mount an empty file system at its"
                     + " path.",
             "CYXCLOUD_ROOT_ACCESS_KEY and CYXCLOUD_ROOT_SECRET_KEY set the root credentials, and"
-                    + " CYXCLOUD_JOIN_TOKEN the token. With the suffix _FILE, each names a file.",
+                    + " CYXCLOUD_JOIN_TOKEN the token. With the suffix _FILE, each names a file."
+                    + " MINIO_ROOT_USER and MINIO_ROOT_PASSWORD work too.",
             "Examples:",
-            "  cyxcloud server /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
+            "  cyxcloud server /mnt/d{1...4}",
             "  cyxcloud server --join TOKEN /mnt/d1 /mnt/d2"
         })
 public final class ServerCommand implements Callable<Integer> {
     /** Leaves the CPU to the first requests, before the roles that they do not need start. */
     private static final long REMAINING_DELAY_MS = 1_500;
 
-    @Parameters(paramLabel = "DIR", arity = "1..*", description = "One directory on each disk.")
-    private List<Path> directories = new ArrayList<>();
+    @Parameters(
+            paramLabel = "DIR",
+            description = "One directory on each disk, or a range such as /mnt/d{1...4}.")
+    private List<String> directories = new ArrayList<>();
 
     @Option(
             names = "--metadata-dir",
@@ -56,16 +63,23 @@ public final class ServerCommand implements Callable<Integer> {
             description =
                     "A directory on an SSD, for a log replica and the state stores, but no shards."
                             + " Repeat it for each SSD; the cluster's log has three replicas.")
-    private List<Path> metadataDirectories = new ArrayList<>();
+    private List<String> metadataDirectories = new ArrayList<>();
 
     @Option(names = "--port", paramLabel = "PORT", description = "S3 port. Default: 9000.")
     private @Nullable String port;
 
     @Option(
             names = "--address",
-            paramLabel = "IP",
-            description = "Listen only on this address. Default: all addresses.")
+            paramLabel = "[HOST][:PORT]",
+            description =
+                    "Listen only on this host's address, and for S3 on this port. Default: all addresses.")
     private @Nullable String address;
+
+    @Option(
+            names = "--console-address",
+            paramLabel = "[HOST][:PORT]",
+            description = "Address and port of the web console. Without a host: all addresses.")
+    private @Nullable String consoleAddress;
 
     @Option(
             names = "--console-port",
@@ -124,8 +138,8 @@ public final class ServerCommand implements Callable<Integer> {
         return serve(
                 new MachineOptions(
                         settings(),
-                        directories,
-                        metadataDirectories,
+                        ServerEnvironment.directories(directories, System.getenv()),
+                        DiskArguments.expand(metadataDirectories),
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
                         acceptsLoss,
@@ -136,14 +150,20 @@ public final class ServerCommand implements Callable<Integer> {
     /** Runs a machine until the process is asked to stop, and returns the exit code. */
     static int serve(MachineOptions options, boolean isWithoutBackup) throws Exception {
         ShutdownSignal stop = ShutdownSignal.install();
-        try (Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
+        ServerEnvironment.ignoredVariables(options.environment()).ifPresent(ServerCommand::warn);
+        try (ServerLog log = ServerLog.install();
+                Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
+            String logFile =
+                    log.open(machine.runDirectory().root().resolve("server.log"))
+                            .map(Path::toString)
+                            .orElse("standard error");
             List<Disk> survivors = machine.survivorsOfLoss();
             if (!survivors.isEmpty()) {
                 new ResumeCheck(survivors, options.resume(), isWithoutBackup, ServerCommand::print)
                         .run(machine.operatorConfig().load());
             }
             try {
-                run(machine, stop);
+                run(machine, logFile, stop);
             } finally {
                 stop.startupFinished();
             }
@@ -160,14 +180,16 @@ public final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void run(Machine machine, ShutdownSignal stop) throws Exception {
-        printBanner(machine);
+    private static void run(Machine machine, String logFile, ShutdownSignal stop) throws Exception {
+        print(
+                "Starting on %s. Details go to %s"
+                        .formatted(
+                                Plural.of(machine.self().memberDisks().size(), "disk"), logFile));
+        machine.diskProblems().forEach(ServerCommand::warn);
         KernelWarmup.postpone();
         try (var _ = StatusCommand.serve(machine)) {
             machine.start();
-            machine.status(ClusterStatusReader.PATIENCE)
-                    .summary()
-                    .forEach(line -> print("  " + line));
+            print(banner(machine, logFile));
             runReady(machine, stop);
         }
     }
@@ -189,15 +211,14 @@ public final class ServerCommand implements Callable<Integer> {
 
     private ConfigLoader settings() {
         ConfigLoader loader = config.loader();
-        if (port != null) {
-            loader.set("gateway.port", port, "--port");
-        }
-        if (address != null) {
-            loader.set("machine.address", address, "--address");
-        }
-        if (consolePort != null) {
-            loader.set("console.port", consolePort, "--console-port");
-        }
+        listen(loader, ListenAddress.S3, "--", address, port, "MINIO_ADDRESS");
+        listen(
+                loader,
+                ListenAddress.CONSOLE,
+                "--console-",
+                consoleAddress,
+                consolePort,
+                "MINIO_CONSOLE_ADDRESS");
         if (!peers.isEmpty()) {
             loader.set("machine.peers", String.join(",", peers), "--peer");
         }
@@ -207,25 +228,53 @@ public final class ServerCommand implements Callable<Integer> {
         return loader;
     }
 
-    private static void printBanner(Machine machine) {
-        int disks = machine.self().memberDisks().size();
-        print(
-                "CyxCloud: machine %s of cluster %s, %d %s"
-                        .formatted(
-                                machine.self().name(),
-                                machine.roster().shortId(),
-                                disks,
-                                disks == 1 ? "disk" : "disks"));
-        print("  endpoint    " + machine.endpoint());
-        print("  console     " + machine.consoleUrl());
+    /** Applies the options PREFIXport and PREFIXaddress. The latter overrides the variable. */
+    private static void listen(
+            ConfigLoader loader,
+            ListenAddress listener,
+            String prefix,
+            @Nullable String address,
+            @Nullable String port,
+            String variable) {
+        if (port != null) {
+            loader.set(listener.portKey(), port, prefix + "port");
+        }
+        String given = address == null ? System.getenv().getOrDefault(variable, "") : address;
+        String origin = address == null ? variable : prefix + "address";
+        if (!given.isEmpty()) {
+            listener.settings(given, origin)
+                    .forEach((key, value) -> {
+                        if (address == null || (port != null && key.equals(listener.portKey()))) {
+                            loader.setWithoutConflict(key, value, origin);
+                        } else {
+                            loader.set(key, value, origin);
+                        }
+                    });
+        }
+    }
+
+    /** Returns one text, so that no other message can come between its lines. */
+    private static String banner(Machine machine, String logFile) throws InterruptedException {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "\nCyxCloud: machine %s of cluster %s"
+                        .formatted(machine.self().name(), machine.roster().cluster()));
+        lines.add("endpoint    " + machine.endpoint());
+        lines.add("console     " + machine.consoleUrl());
         machine.generatedCredentials()
                 .ifPresent(root -> {
-                    print("  access key  " + root.accessKey());
-                    print("  secret key  " + root.secret());
+                    lines.add("access key  " + root.accessKey());
+                    lines.add("secret key  " + root.secret());
                 });
-        print("  credentials in " + machine.credentialsFile());
-        print("  budget      " + machine.memory());
-        machine.diskProblems().forEach(problem -> print("Warning: " + problem));
+        lines.add("credentials in " + machine.credentialsFile());
+        lines.add("details     in " + logFile);
+        lines.add("budget      " + machine.memory());
+        lines.addAll(machine.status(ClusterStatusReader.PATIENCE).summary());
+        return String.join("\n  ", lines);
+    }
+
+    private static void warn(String problem) {
+        print("Warning: " + problem);
     }
 
     private static void print(String line) {

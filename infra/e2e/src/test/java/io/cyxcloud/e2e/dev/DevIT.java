@@ -36,6 +36,9 @@ class DevIT {
                         "--projection")) {
             dev.await(() -> dev.output().contains("Ready in"));
             assertThat(dev.output()).contains("http://127.0.0.1:", "secret key", "psql -h");
+            assertThat(dev.output()).doesNotContain("WARNING", " INFO ");
+            Path details = Path.of(dev.output().replaceFirst("(?s).*details +in (\\S+).*", "$1"));
+            dev.await(() -> Files.readString(details).contains("console on"));
             Commands.output("mb", "s3://first", data);
             dev.await(() -> Commands.run(new StringWriter(), "projection", data) == 0);
             assertThat(Commands.output(1, "dev", data)).contains("in use");

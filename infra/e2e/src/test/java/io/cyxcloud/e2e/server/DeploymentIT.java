@@ -84,8 +84,13 @@ class DeploymentIT {
             Container server = project.service("cyxcloud");
             write(server.url(S3_PORT), TestServer.ROOT, "größe");
             assertThat(server.exec("sh", "-c", AWAIT_STATUS)).contains("RS(2,2)");
+            var _ =
+                    server.exec(
+                            "sh",
+                            "-c",
+                            "mc ready local && curl -f localhost:9000/minio/health/live");
             assertThat(server.stop("TERM")).isZero();
-            assertThat(server.output()).doesNotContain("warning:", "Warning:");
+            assertThat(server.output()).doesNotContain("warning:", "Warning:", "WARNING");
         }
         try (ComposeProject project = new ComposeProject(image, volumes)) {
             project.up(file);

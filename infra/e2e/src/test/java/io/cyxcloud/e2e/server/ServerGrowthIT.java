@@ -21,6 +21,11 @@ class ServerGrowthIT {
         try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
             Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
+            first.server().stop();
+            first.server().requireNoWarnings();
+            first.start();
+            first.server().awaitReady();
+            first.server().requireNoWarnings();
             cluster.startLoad();
             addDisks(cluster, first, 1);
             addDisks(cluster, first, 2);
@@ -57,6 +62,7 @@ class ServerGrowthIT {
             cluster.startLoad();
             Machine second = cluster.join(1);
             cluster.admit(second);
+            second.server().requireNoWarnings();
             var _ = cluster.awaitHealthy(2);
             cluster.awaitEncoded("RS(1,1)");
             cluster.resumed("m2 joined");

@@ -279,6 +279,6 @@ public record BrokerDirectory(Path path) {
                 CHECKSUM + "=" + checksum(read(identity)) + "\n" + Files.readString(identity));
         Files.delete(identity);
         Files.delete(staging);
-        LOG.info("formatted {} as cluster {}", path, formatter.clusterId());
+        LOG.info("formatted {} as a replica of log {}", path, formatter.clusterId());
     }
 }

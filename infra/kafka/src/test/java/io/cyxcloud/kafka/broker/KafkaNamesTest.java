@@ -58,6 +58,7 @@ class KafkaNamesTest {
                 "kafka/server/ReplicaManager | to exist, but it was missing. Creating...",
                 "kafka/server/ReplicaManager | org/apache/kafka/common/utils/Exit",
                 "org/apache/kafka/storage/internals/log/LogLoader | Could not find offset index file",
+                "org/apache/kafka/streams/processor/internals/StateDirectory | Using an OS temp directory",
                 "org/apache/kafka/storage/internals/log/LogCleanerManager | cleaner-offset-checkpoint"
             })
     void kafkaStillUses(String type, String constant) throws IOException {

@@ -13,6 +13,7 @@ import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -275,8 +276,16 @@ public final class DiskSet implements AutoCloseable {
             } catch (InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
+                String advice =
+                        e instanceof AccessDeniedException
+                                ? ". Use chown to give it to the server's user (10001 in the container image)"
+                                : "";
                 throw new OperatorException(
-                        entry.getKey().path() + " cannot be written: " + Inspection.describe(e), e);
+                        entry.getKey().path()
+                                + " cannot be written: "
+                                + Inspection.describe(e)
+                                + advice,
+                        e);
             }
         }
         found.replaceAll(

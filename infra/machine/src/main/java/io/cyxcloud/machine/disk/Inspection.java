@@ -78,6 +78,10 @@ sealed interface Inspection {
 
     private static Inspection unlabelled(Path directory, List<String> entries, Mount mount)
             throws IOException {
+        if (Files.exists(directory.resolve(".minio.sys"))) {
+            return new Foreign(
+                    "holds MinIO's data, which CyxCloud cannot use in place. Start on empty directories, keep MinIO running, and copy its buckets with 'cyxcloud migrate'");
+        }
         boolean hasRemnants = false;
         for (String entry : entries) {
             if (ROLE_ENTRIES.contains(entry) && isOfRoles(directory.resolve(entry))) {

@@ -9,6 +9,7 @@ import io.cyxcloud.machine.peer.PeerCall.JoinRequest;
 import io.cyxcloud.machine.peer.PeerClient.Target;
 import io.cyxcloud.machine.peer.core.SharedState.Applicant;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.ServerLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -105,7 +106,7 @@ public final class Joiner {
                     throw new OperatorException("cannot join the cluster: " + reason, e);
                 }
                 if (!reason.equals(reported)) {
-                    LOG.info("waiting to join the cluster: {}", reason);
+                    LOG.info(ServerLog.PROGRESS, "waiting to join the cluster: {}", reason);
                     reported = reason;
                 }
             }

@@ -134,15 +134,17 @@ public final class PeerService implements AutoCloseable {
      * Changes the root credentials of the cluster, unless they are the same. Gateways and consoles
      * read them when they start.
      *
+     * @return whether they have changed
      * @throws OperatorException if too few machines respond
      */
-    public void setRootCredentials(RootCredentials root) throws IOException {
+    public boolean setRootCredentials(RootCredentials root) throws IOException {
         Map<String, String> wanted = Map.of(SharedState.CREDENTIALS, root.text());
         if (local.ledger().committed().state().files().entrySet().containsAll(wanted.entrySet())) {
-            return;
+            return false;
         }
         try {
             var _ = agreement.change(state -> state.edit(state.files(), wanted), false);
+            return true;
         } catch (IOException e) {
             throw new OperatorException("cannot change the root credentials: " + e.getMessage(), e);
         } catch (InterruptedException e) {

@@ -168,6 +168,8 @@ class DiskSetTest {
         assertRejected("is inside", "a", "a/new");
         assertRejected("contains 'cat.jpg'", "new", "photos");
         assertRejected("is not a directory", "photos/cat.jpg");
+        Files.createDirectories(root.resolve("minio/.minio.sys"));
+        assertRejected("'cyxcloud migrate'", "new", "a", "minio");
         assertRejected("has data format 1", "a", "old");
     }
 

@@ -28,7 +28,7 @@ public final class ConfigLoader {
     private static final Pattern OTHER_VARIABLES =
             Pattern.compile(
                     ConfigKey.ENVIRONMENT_PREFIX
-                            + "(JAVA_OPTS|MEMORY|LOGS_FORMAT|(JOIN_TOKEN|ROOT_(ACCESS|SECRET)_KEY)(_FILE)?"
+                            + "(JAVA_OPTS|MEMORY|LOGS_FORMAT|SERVER_LOG|(JOIN_TOKEN|ROOT_(ACCESS|SECRET)_KEY)(_FILE)?"
                             + "|IMAGE|NETWORK|(GRAFANA_)?PORT|.*PORT_\\d.*|.*SERVICE_(HOST|PORT).*)");
 
     private final Map<String, String> origins = new HashMap<>();
@@ -97,6 +97,16 @@ public final class ConfigLoader {
         return this;
     }
 
+    /** Sets one key, and throws {@link ConfigException} if it already has another value. */
+    public ConfigLoader setWithoutConflict(String path, String value, String origin) {
+        if (isSet(path) && !node(path).asText().equals(value)) {
+            throw new ConfigException(
+                    "%s and %s give different values for %s. Remove one"
+                            .formatted(origins.getOrDefault(path, fileName), origin, path));
+        }
+        return set(path, value, origin);
+    }
+
     /** Sets the keys of the {@code tls} section. */
     public ConfigLoader tls(TlsFiles files, String origin) {
         return set("tls.certificate", files.certificate().toString(), origin)
@@ -114,7 +124,11 @@ public final class ConfigLoader {
 
     /** Returns whether a key has a value other than by default. */
     public boolean isSet(String path) {
-        return !tree.at("/" + path.replace('.', '/')).isMissingNode();
+        return !node(path).isMissingNode();
+    }
+
+    private JsonNode node(String path) {
+        return tree.at("/" + path.replace('.', '/'));
     }
 
     /** Returns an independent copy of this loader. */

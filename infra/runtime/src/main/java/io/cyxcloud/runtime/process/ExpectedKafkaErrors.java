@@ -5,10 +5,11 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 
 /**
- * Drops the errors that Kafka logs in normal operation, and keeps the other messages of their
- * loggers. Logback creates it. Thread-safe.
+ * Drops the warnings and errors that Kafka logs in normal operation, and keeps the other messages
+ * of their loggers. Logback creates it. Thread-safe.
  */
 public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
     @Override
@@ -20,25 +21,35 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                             String.valueOf(event.getFormattedMessage())
                                     .endsWith("to exist, but it was missing. Creating...");
                     // A request has arrived during an election. Its sender retries.
-                    case "kafka.server.ControllerApis" -> isNotController(event);
+                    case "kafka.server.ControllerApis" ->
+                            isCausedBy(event, NotControllerException.class);
+                    // Other machines have stopped. Each writer retries ten times a second, and
+                    // reports its own failure.
+                    case "kafka.server.ReplicaManager" ->
+                            isCausedBy(event, NotEnoughReplicasException.class);
                     // Kafka indexes the records that a replica has fetched before its start.
                     case "org.apache.kafka.storage.internals.log.LogLoader" ->
-                            String.valueOf(event.getFormattedMessage())
-                                    .contains("Could not find offset index file");
+                            says(event, "Could not find offset index file");
                     // An external Kafka cannot skip offsets, so a restore pads them.
                     case "org.apache.kafka.clients.admin.internals.DeleteRecordsHandler" ->
-                            String.valueOf(event.getFormattedMessage())
-                                    .contains("OFFSET_OUT_OF_RANGE");
+                            says(event, "OFFSET_OUT_OF_RANGE");
+                    // A disk is under /tmp, as in a trial. The state can be rebuilt from the log.
+                    case "org.apache.kafka.streams.processor.internals.StateDirectory" ->
+                            says(event, "Using an OS temp directory");
                     default -> false;
                 };
         return expected ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
-    private static boolean isNotController(ILoggingEvent event) {
+    private static boolean says(ILoggingEvent event, String text) {
+        return String.valueOf(event.getFormattedMessage()).contains(text);
+    }
+
+    private static boolean isCausedBy(ILoggingEvent event, Class<?> type) {
         for (IThrowableProxy cause = event.getThrowableProxy();
                 cause != null;
                 cause = cause.getCause()) {
-            if (cause.getClassName().equals(NotControllerException.class.getName())) {
+            if (cause.getClassName().equals(type.getName())) {
                 return true;
             }
         }

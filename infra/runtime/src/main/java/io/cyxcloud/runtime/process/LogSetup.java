@@ -10,7 +10,7 @@ import java.nio.file.Path;
  */
 public final class LogSetup {
     private static final String CONFIGURATION = "logback.configurationFile";
-    private static final String FILE = "cyxcloud.log";
+    static final String FILE = "cyxcloud.log";
 
     /** Set this variable to {@code json} to log one JSON object per line. */
     private static final String FORMAT = "CYXCLOUD_LOGS_FORMAT";
@@ -47,7 +47,7 @@ public final class LogSetup {
         return "json".equals(System.getenv(FORMAT));
     }
 
-    private static String configuration(String target) {
+    static String configuration(String target) {
         return "io/cyxcloud/runtime/logback-" + target + (isJson() ? "-json.xml" : ".xml");
     }
 }

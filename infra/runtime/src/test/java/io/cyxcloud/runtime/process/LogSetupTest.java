@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -46,6 +47,8 @@ class LogSetupTest {
                 "Expected partition a-0 with topic id b to exist, but it was missing. Creating...");
         changes.error("offline log directory");
         controller.error("election", new CompletionException(new NotControllerException("")));
+        logs.getLogger("kafka.server.ReplicaManager")
+                .error("append", new NotEnoughReplicasException(""));
         controller.error("fault", new IllegalStateException());
         logs.stop();
 

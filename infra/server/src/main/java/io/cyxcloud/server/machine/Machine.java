@@ -111,6 +111,10 @@ public final class Machine implements AutoCloseable {
         if (config.gateway().port() == 0) {
             throw new OperatorException("--port: expected 1 to 65535");
         }
+        if (options.settings().isSet("console.port")
+                && config.console().port() == config.gateway().port()) {
+            throw new OperatorException("the console and S3 need different ports");
+        }
         MachineFiles files = MachineFiles.open(options, config);
         try {
             return new Machine(options, config, files, report, onFailure);
@@ -137,7 +141,10 @@ public final class Machine implements AutoCloseable {
         PortChoice.requireFree(MachineFiles.gatewayHost(options, config), s3Port, "--port");
         if (options.settings().isSet("console.port") && config.console().port() != 0) {
             consolePort = config.console().port();
-            PortChoice.requireFree(host, consolePort, "--console-port");
+            PortChoice.requireFree(
+                    options.settings().isSet("console.host") ? config.console().host() : host,
+                    consolePort,
+                    "--console-port");
         } else {
             consolePort =
                     PortChoice.console(
@@ -156,7 +163,7 @@ public final class Machine implements AutoCloseable {
         this.startup = new StartupWatch(plan.waitMax(), report);
     }
 
-    /** Starts everything, and returns once a PUT in the default storage class would succeed. */
+    /** Starts the machine, and returns once a PUT would succeed and the console listens. */
     public void start() throws IOException, InterruptedException {
         Recovery.requireFinished(files.disks().healthy());
         Preload.start();
@@ -180,6 +187,7 @@ public final class Machine implements AutoCloseable {
         announce();
         files.disks().watch(this::onRound, replicas::use);
         startup.await(replicas::pending);
+        report.accept("The event log is running. Starting disks, metadata, S3 and the console...");
         if (needsFence) {
             ResumeFence.appendAndOpenLog(files, plan, startup);
         }
@@ -285,7 +293,9 @@ public final class Machine implements AutoCloseable {
     }
 
     public String consoleUrl() {
-        return url(scheme(), address(), consolePort);
+        String host = config.console().host();
+        boolean isSpecific = options.settings().isSet("console.host") && !host.matches("[0.:]+");
+        return url(scheme(), isSpecific ? host : address(), consolePort);
     }
 
     /** Returns the root credentials if this start has generated them. */
@@ -358,8 +368,12 @@ public final class Machine implements AutoCloseable {
                                 onFailure));
         Optional<RootCredentials> root = ServerEnvironment.rootCredentials(options.environment());
         try {
-            if (root.isPresent()) {
-                peers.setRootCredentials(root.get());
+            if (root.isPresent() && peers.setRootCredentials(root.get())) {
+                report.accept(
+                        "The root credentials have changed."
+                                + (roster().members().size() > 1
+                                        ? " The other machines accept the earlier ones until you restart them with the new values."
+                                        : ""));
             }
         } catch (OperatorException e) {
             report.accept("Warning: the earlier root credentials stay valid: " + e.getMessage());

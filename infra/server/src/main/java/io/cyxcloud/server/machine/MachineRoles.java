@@ -49,9 +49,9 @@ import org.slf4j.LoggerFactory;
  * Runs the roles that a server's disks and roster call for: a node on each disk for shards,
  * metadata and repair on one disk, and the roles that need no disk. Thread-safe.
  *
- * <p>Metadata and the nodes start together. The gateway follows once its writes can use every local
- * disk. The other roles start after {@link #awaitWritable}, because a PUT does not need them. An
- * excluded machine runs only the roles that need no disk.
+ * <p>Metadata and the nodes start together. The gateway and the console follow once writes can use
+ * every local disk. The other roles start after {@link #awaitWritable}, because a PUT does not need
+ * them. An excluded machine runs only the roles that need no disk.
  */
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
@@ -265,8 +265,9 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     }
 
     /**
-     * Waits until a PUT in the default storage class would succeed. The remaining roles start then,
-     * or after a while, so that the console can show why a cluster is not writable.
+     * Waits until a PUT in the default storage class would succeed, and the console listens. The
+     * remaining roles start then, or after a while, so that the console can show why a cluster is
+     * not writable.
      */
     void awaitWritable(Duration patience) throws InterruptedException {
         long startNs = System.nanoTime();
@@ -276,10 +277,15 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         startRemaining();
                         Thread.sleep(UNWRITABLE_CHECK_PERIOD); // full disks can last for days
                     }
-                    return gatewayPending.or(() ->
-                            context.healthChecks()
-                                    .problem(RoleKind.GATEWAY.command())
-                                    .map(problem -> "the gateway is not ready: " + problem));
+                    return gatewayPending
+                            .or(() ->
+                                    context.healthChecks()
+                                            .problem(RoleKind.GATEWAY.command())
+                                            .map(problem -> "the gateway is not ready: " + problem))
+                            .or(() ->
+                                    keeper(RoleKind.CONSOLE).isRunning()
+                                            ? Optional.empty()
+                                            : Optional.of("the console is starting"));
                 });
     }
 
@@ -331,7 +337,15 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             gatewayPending = pending;
             return pending;
         });
+        startConsole();
         return config;
+    }
+
+    private synchronized void startConsole() {
+        if (!closed) {
+            keeper(RoleKind.CONSOLE)
+                    .want(wanted(RoleKind.CONSOLE, "", () -> plan.diskless(RoleKind.CONSOLE)));
+        }
     }
 
     /** After {@code --resume}, the map shows the lost nodes as healthy until they are retired. */

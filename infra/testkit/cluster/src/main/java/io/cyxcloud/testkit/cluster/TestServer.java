@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.runtime.process.ServerLog;
 import io.cyxcloud.server.machine.LocalServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -151,6 +152,7 @@ public final class TestServer implements AutoCloseable {
         startCount++;
         report("starting " + this);
         ProcessBuilder builder = builder(arguments, javaFlags);
+        builder.environment().put(ServerLog.VARIABLE, "-"); // a failure shows the details
         builder.environment().putAll(environment);
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
@@ -177,6 +179,15 @@ public final class TestServer implements AutoCloseable {
     /** Returns everything that the latest server process has printed. */
     public String output() {
         return read(outputFile(startCount));
+    }
+
+    /** Fails the test if the latest server process has printed a warning or an error. */
+    public void requireNoWarnings() {
+        assertThat(output().lines())
+                .as("%s", this)
+                // This one measures how busy the test machine is.
+                .filteredOn(line -> !line.contains("BlockedThreadChecker"))
+                .noneMatch(line -> line.matches("(WARNING:|Warning:|\\S+ (WARN|ERROR) ).*"));
     }
 
     /** Returns the end of {@link #output}, for the report of a failure. */

@@ -39,9 +39,9 @@ public record Session(String role, String name, String sourceKey, long issuedMs)
                         .substring(0, FINGERPRINT_CHARS);
     }
 
-    /** Returns the id of the source key. */
+    /** Returns the id of the source key, which may contain slashes. */
     public String sourceId() {
-        return sourceKey.split("/", 2)[0];
+        return sourceKey.substring(0, Math.max(0, sourceKey.lastIndexOf('/')));
     }
 
     /** Returns whether this key created the session. */

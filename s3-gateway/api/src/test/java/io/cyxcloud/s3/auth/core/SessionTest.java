@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 class SessionTest {
     @Test
     void keyIdWithAnotherSecretDoesNotReviveASession() {
-        Credential key = Credential.user("app", "first-secret", "owner", "ann", "ann");
+        Credential key = Credential.user("my/app", "first-secret", "owner", "ann", "ann");
         Session session = new Session("", "", Session.sourceOf(key), 1);
-        assertThat(session.sourceId()).isEqualTo("app");
+        assertThat(session.sourceId()).isEqualTo("my/app");
         assertThat(session.wasCreatedBy(key)).isTrue();
         assertThat(
                         session.wasCreatedBy(
-                                Credential.user("app", "second-secret", "owner", "ann", "ann")))
+                                Credential.user("my/app", "second-secret", "owner", "ann", "ann")))
                 .isFalse();
     }
 }

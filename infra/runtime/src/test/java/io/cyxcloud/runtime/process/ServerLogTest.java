@@ -1,0 +1,67 @@
+package io.cyxcloud.runtime.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.read.ListAppender;
+import java.nio.file.Path;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServerLogTest {
+    private final Logger root = new LoggerContext().getLogger(Logger.ROOT_LOGGER_NAME);
+    private final ListAppender<ILoggingEvent> terminal = new ListAppender<>();
+
+    ServerLogTest() {
+        root.getLoggerContext().setMDCAdapter(new LogbackMDCAdapter());
+        terminal.list = new CopyOnWriteArrayList<>();
+        terminal.setName("ERR");
+        terminal.start();
+        root.addAppender(terminal);
+    }
+
+    @Test
+    void onlyWarningsAndProgressReachTheTerminal(@TempDir Path directory) {
+        Path file = directory.resolve("new/server.log");
+        try (ServerLog log = new ServerLog(root, "")) {
+            root.info("early detail");
+            assertThat(log.open(file)).contains(file);
+            root.warn("problem");
+            root.info(ServerLog.PROGRESS, "waiting");
+            await().untilAsserted(
+                            () -> assertThat(file).content().contains("early detail", "problem"));
+        }
+        assertThat(terminal.list)
+                .map(ILoggingEvent::getMessage)
+                .containsExactly("problem", "waiting");
+    }
+
+    @Test
+    void aWriterThatTakesNothingBlocksNobody() {
+        try (var _ = new ServerLog(root, "")) {
+            for (int i = 0; i <= ServerLog.QUEUED_MAX; i++) {
+                root.info("detail");
+            }
+        }
+        assertThat(terminal.list).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/dev/full", "/dev/null/server.log"})
+    void theTerminalReplacesAFileThatFails(String target) {
+        try (ServerLog log = new ServerLog(root, target)) {
+            assertThat(log.open(Path.of("unused"))).contains(Path.of(target));
+            root.info("first");
+            await().until(() -> terminal.list.toString().contains("cannot write " + target));
+            root.info("second");
+        }
+        assertThat(terminal.list.getLast().getMessage()).isEqualTo("second");
+    }
+}
