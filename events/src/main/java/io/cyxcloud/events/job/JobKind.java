@@ -1,6 +1,8 @@
 package io.cyxcloud.events.job;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The kinds of job. */
 public enum JobKind {
@@ -17,12 +19,18 @@ public enum JobKind {
     /** Moves versions to the storage classes of their lifecycle rules. */
     TRANSITIONS,
     /** Writes the inventory reports of all buckets. */
-    INVENTORY;
+    INVENTORY,
+    /** Stores a notification target and its credentials. It is never run, and never listed. */
+    NOTIFICATION;
+
+    /** The kinds that workers run. */
+    public static final List<JobKind> RUNNABLE =
+            Stream.of(values()).filter(kind -> kind != NOTIFICATION).toList();
 
     /** Returns the id of a bucket's job. For an empty name, this is the prefix of all such ids. */
     public String id(String bucket) {
         return name().toLowerCase(Locale.ROOT)
-                + (this == REWRAP || isBuiltIn() ? "" : "/" + bucket);
+                + (this == REWRAP || this == NOTIFICATION || isBuiltIn() ? "" : "/" + bucket);
     }
 
     /** Returns whether every cluster has one such job, which nobody starts, pauses or removes. */

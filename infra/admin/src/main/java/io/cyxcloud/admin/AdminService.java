@@ -16,7 +16,7 @@ import io.cyxcloud.admin.identity.IdentityRoutes;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.admin.keys.KeyRoutes;
 import io.cyxcloud.admin.migration.MigrationRoutes;
-import io.cyxcloud.admin.notification.NotificationApi;
+import io.cyxcloud.admin.notification.NotificationRoutes;
 import io.cyxcloud.admin.object.ObjectRoutes;
 import io.cyxcloud.admin.purge.PurgeRoutes;
 import io.cyxcloud.admin.replication.ReplicationRoutes;
@@ -71,7 +71,7 @@ public final class AdminService {
                         ShareRoutes.of(cluster),
                         KeyRoutes.of(cluster),
                         EventRoutes.of(cluster),
-                        NotificationApi.routes(cluster),
+                        NotificationRoutes.of(cluster),
                         JobRoutes.of(cluster))
                 .flatMap(List::stream)
                 .<Route<?, ?>>map(route -> BucketRoutes.limitedToAccount(cluster, route))

@@ -14,7 +14,6 @@ import io.cyxcloud.s3.notification.core.NotificationParser;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -259,7 +258,7 @@ final class BucketCalls {
                         .body()
                         .getBytes(StandardCharsets.UTF_8);
         List<NotificationRule> rules =
-                new NotificationParser(Set.of("target"), UUID::randomUUID).parse(document);
+                new NotificationParser("target"::equals, UUID::randomUUID).parse(document);
         Metadata metadata = gateway.placement().metadata();
         BucketRow row = metadata.bucket(BUCKET).orElseThrow();
         S3ErrorMapper.done(

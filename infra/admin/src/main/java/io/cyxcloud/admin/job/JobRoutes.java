@@ -278,6 +278,9 @@ public final class JobRoutes {
     }
 
     private boolean maySee(JobRow job) {
+        if (!JobKind.RUNNABLE.contains(job.spec().kind())) {
+            return false;
+        }
         if (job.spec().kind() == JobKind.REPLICATION && job.spec().isShare()) {
             return false; // The bucket's job controls its shares, and reports for them.
         }
@@ -286,7 +289,8 @@ public final class JobRoutes {
                     case MIGRATION -> "admin:ListMigrations";
                     case REPLICATION -> "admin:ListReplication";
                     case SCHEDULE -> "admin:ListSnapshots";
-                    case RESTORE, REWRAP, PACKING, TRANSITIONS, INVENTORY -> JobApi.MANAGE_ALL;
+                    case RESTORE, REWRAP, PACKING, TRANSITIONS, INVENTORY, NOTIFICATION ->
+                            JobApi.MANAGE_ALL;
                 };
         return isAllowed(action, job)
                 || mayControl(job)
@@ -304,7 +308,7 @@ public final class JobRoutes {
             case REWRAP ->
                     isAllowed("admin:RewrapEncryptionKey", job)
                             || isAllowed(JobApi.MANAGE_ALL, job);
-            case PACKING, TRANSITIONS, INVENTORY -> false;
+            case PACKING, TRANSITIONS, INVENTORY, NOTIFICATION -> false;
         };
     }
 

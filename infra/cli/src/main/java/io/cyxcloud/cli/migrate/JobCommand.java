@@ -12,7 +12,6 @@ import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +74,7 @@ public final class JobCommand implements Callable<Integer> {
 
     /** Without this check, a mistyped subcommand would be a prefix, and report "no jobs". */
     private void requireKnownKind(String start) {
-        List<String> kinds = Stream.of(JobKind.values()).map(kind -> kind.id("")).toList();
+        List<String> kinds = JobKind.RUNNABLE.stream().map(kind -> kind.id("")).toList();
         if (kinds.stream().noneMatch(kind -> kind.startsWith(start) || start.startsWith(kind))) {
             throw new ParameterException(
                     spec.commandLine(),

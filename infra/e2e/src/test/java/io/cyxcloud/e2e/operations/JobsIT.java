@@ -122,7 +122,7 @@ class JobsIT {
                 opened.add(
                         MachineCluster.start(directory.resolve("other"), 1, "kafka.partitions=1"));
         other = opened.add(AdminSession.open(second));
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.RUNNABLE) {
             ids.put(kind, start(kind, bucket(kind)));
             if (hasRate(kind)) {
                 command("throttle", id(kind), kind.copiesBytes() ? "256KiB" : "1");
@@ -131,7 +131,7 @@ class JobsIT {
 
         cluster.startProcess("worker", PACK_NOW, UNFIT_CLASS);
         awaitOwner("worker#");
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.RUNNABLE) {
             eventually(() -> assertThat(hasAdvanced(kind)).as("%s", kind).isTrue());
         }
         cluster.stop("worker");
@@ -140,17 +140,17 @@ class JobsIT {
         former = cluster.startProcess("worker-2", PACK_NOW, UNFIT_CLASS);
         awaitOwner("worker-2#");
         Shell.signal("STOP", former.handle());
-        Stream.of(JobKind.values()).forEach(kind -> atPause.put(kind, job(kind)));
+        JobKind.RUNNABLE.forEach(kind -> atPause.put(kind, job(kind)));
         interruptShortSteps(LAST_REPORT);
 
         cluster.startProcess("worker", PACK_NOW);
-        Stream.of(JobKind.values())
+        JobKind.RUNNABLE.stream()
                 .filter(JobsIT::hasRate)
                 .forEach(kind -> command("throttle", id(kind), "0"));
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.RUNNABLE) {
             eventually(() -> assertComplete(kind));
         }
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.RUNNABLE) {
             destination(kind).delete(bucket(kind), KEYS.getLast());
             atWaking.put(kind, job(kind));
         }
@@ -225,6 +225,7 @@ class JobsIT {
                             .isEqualTo(KEYS.subList(0, KEYS.size() - 1));
             case PACKING, TRANSITIONS ->
                     assertThat(own.get(bucket(kind), KEYS.getFirst())).isEqualTo(KEYS.getFirst());
+            case NOTIFICATION -> throw new AssertionError(kind);
             case INVENTORY -> {
                 assertThat(job(kind).progress().problem()).isEmpty();
                 assertThat(reportCount()).isEqualTo(2);
@@ -341,6 +342,7 @@ class JobsIT {
                         """);
                 yield kind.id(bucket);
             }
+            case NOTIFICATION -> throw new AssertionError(kind);
             case INVENTORY -> {
                 addInventory("first");
                 yield kind.id(bucket);
@@ -392,7 +394,7 @@ class JobsIT {
      * follows them. It also leaves a report to the next owner.
      */
     private void interruptShortSteps(String report) throws IOException {
-        for (JobKind kind : JobKind.values()) {
+        for (JobKind kind : JobKind.RUNNABLE) {
             if (!hasRate(kind)) {
                 store.update(id(kind), job -> job.withProgress(JobProgress.startingAt("")));
             }
@@ -402,7 +404,7 @@ class JobsIT {
 
     private void awaitOwner(String worker) {
         eventually(() ->
-                assertThat(Stream.of(JobKind.values()).map(this::job))
+                assertThat(JobKind.RUNNABLE.stream().map(this::job))
                         .allMatch(job ->
                                 job.lease().owner().startsWith(worker)
                                         && !job.progress().cursor().isEmpty()
@@ -450,6 +452,7 @@ class JobsIT {
                                             .attributes()
                                             .storageClass()
                                             .equals("GLACIER");
+                            case NOTIFICATION -> throw new AssertionError(kind);
                             case INVENTORY -> reportCount == 3;
                         });
     }
@@ -524,6 +527,7 @@ class JobsIT {
         JobProgress progress = job(kind).progress();
         return switch (kind) {
             case MIGRATION, REPLICATION -> !destination(kind).versions(bucket(kind)).isEmpty();
+            case NOTIFICATION -> throw new AssertionError(kind);
             case SCHEDULE, RESTORE, INVENTORY -> progress.count() > 0;
             case PACKING, TRANSITIONS -> BuiltInJob.Position.of(job(kind)).restMs() > 0;
             case REWRAP -> progress.summary().matches(".* [1-9] secrets.*");

@@ -1,5 +1,7 @@
 package io.cyxcloud.server.machine;
 
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
+import io.cyxcloud.jobs.notification.MinioWebhooks;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.Roster;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /** Derives the configuration of a server's roles from its roster and disks. Thread-safe. */
 final class MachinePlan {
@@ -34,6 +37,7 @@ final class MachinePlan {
     private final SharedFiles files;
     private final Duration waitMax;
     private final RosterStore roster;
+    private final boolean hasTargets;
 
     /**
      * Creates a plan.
@@ -52,6 +56,10 @@ final class MachinePlan {
         this.run = run;
         this.files = files;
         this.given = settings.load();
+        var _ =
+                MinioWebhooks.read(
+                        System.getenv(), LoggerFactory.getLogger(MachinePlan.class)::warn);
+        this.hasTargets = !ConfiguredTargets.of(given).isEmpty();
         this.base =
                 settings.copy()
                         .set("net.listenAddress", listenHost, ORIGIN)
@@ -95,7 +103,7 @@ final class MachinePlan {
         if (!given.projection().jdbcUrl().isEmpty()) {
             kinds.add(RoleKind.PROJECTION);
         }
-        if (!given.notifications().targets().isEmpty()) {
+        if (hasTargets) {
             kinds.add(RoleKind.NOTIFICATIONS);
         }
         return kinds;

@@ -18,6 +18,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.migration.ReadThroughSources;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
 import io.cyxcloud.machine.log.BrokerDiskGate;
 import io.cyxcloud.placement.api.Metadata;
@@ -439,7 +440,7 @@ final class GatewayRole {
                         config.gateway().trustedProxies(), config.gateway().proxyHeaders()),
                 config.gateway().customerKeysInClear(),
                 config.metadata().lifecycleDay().toMillis(),
-                NotificationsRole.targets(config.notifications()).keySet(),
+                ConfiguredTargets.of(config).keySet(),
                 config.gateway().bucketsPerUserMax());
     }
 

@@ -1,48 +1,65 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.engine.PollLoop;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
+import io.cyxcloud.jobs.notification.ManagedTargets;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.notification.NotificationService;
 import io.cyxcloud.s3.notification.TargetAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 
 /** Starts the delivery of S3 event notifications. */
 final class NotificationsRole {
+    private static final Duration POLL = Duration.ofSeconds(2);
+
     private NotificationsRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) {
-        Map<String, TargetAddress> targets = targets(config.notifications());
+        Map<String, TargetAddress> targets = ConfiguredTargets.of(config);
         if (targets.isEmpty()) {
             throw new OperatorException("notifications.targets is empty: expected NAME=ADDRESS");
         }
         CloseableStack parts = new CloseableStack();
-        parts.add(NotificationService.start(targets, context.history(), config.gateway().region()));
+        parts.add(
+                        new NotificationService(
+                                name -> Optional.ofNullable(targets.get(name)),
+                                context.history(),
+                                config.gateway().region()))
+                .serve(targets.keySet());
         parts.add(
                 context.healthChecks().register(RoleKind.NOTIFICATIONS.command(), Optional::empty));
         return parts;
     }
 
-    /** Parses the targets that bucket notification configurations may refer to. */
-    static Map<String, TargetAddress> targets(CyxConfig.Notifications config) {
-        Map<String, TargetAddress> targets = new TreeMap<>();
-        config.targets()
-                .forEach((name, address) -> {
-                    if (!name.matches("[a-zA-Z0-9_-]{1,80}")) {
-                        throw new OperatorException(
-                                "notifications.targets: invalid name '%s': expected up to 80 letters, digits, hyphens and underscores"
-                                        .formatted(name));
-                    }
-                    try {
-                        targets.put(name, TargetAddress.parse(address));
-                    } catch (IllegalArgumentException e) {
-                        throw new OperatorException(
-                                "notifications.targets." + name + ": " + e.getMessage(), e);
-                    }
-                });
-        return targets;
+    /** Starts the delivery to managed targets. It needs metadata and keys, so workers do it. */
+    static void startManaged(AdminCluster cluster, CloseableStack parts)
+            throws IOException, InterruptedException {
+        var managed = new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets());
+        Set<String> configured = ConfiguredTargets.of(cluster.config()).keySet();
+        var service =
+                parts.add(
+                        new NotificationService(
+                                managed::find,
+                                cluster.context().history(),
+                                cluster.config().gateway().region()));
+        parts.add(
+                new PollLoop(
+                        "notification targets",
+                        () -> {
+                            Set<String> names = new HashSet<>(managed.list().keySet());
+                            names.removeAll(configured);
+                            service.serve(names);
+                            return POLL;
+                        }));
     }
 }

@@ -75,7 +75,7 @@ final class WorkerRole {
             ThrottleFeed feed = RepairRole.throttle(config, context);
             DoubleSupplier throttle = () -> feed.get().ofCluster();
             Map<JobKind, JobType> types = new EnumMap<>(JobKind.class);
-            for (JobKind kind : JobKind.values()) {
+            for (JobKind kind : JobKind.RUNNABLE) {
                 types.put(kind, type(kind, cluster, storage, packer, packing, throttle, meters));
             }
             JobEngine engine =
@@ -87,6 +87,7 @@ final class WorkerRole {
                                     System::nanoTime));
             parts.add(new PollLoop("jobs", engine::poll));
             parts.add(new PollLoop("job metrics", meters::refresh));
+            NotificationsRole.startManaged(cluster, parts);
             parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata.pinned()), meters)));
             parts.add(
                     context.healthChecks()
@@ -136,6 +137,7 @@ final class WorkerRole {
                             run -> new ScheduleJob(run, clock));
             case RESTORE -> JobType.finite(RESTORES_MAX, run -> RestoreJob.open(cluster, run));
             case REWRAP -> JobType.finite(1, run -> new KeyRewrap(cluster, run));
+            case NOTIFICATION -> throw new IllegalArgumentException(kind + " is never run");
             case PACKING ->
                     BuiltInJob.type(
                             packer.packing(meters.packed(), budgetBytes),

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.notification.ObjectNotification;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -58,17 +57,10 @@ final class KafkaTarget implements NotificationSink {
     }
 
     @Override
-    public void deliver(ObjectNotification notification, String message)
-            throws IOException, InterruptedException {
+    public void deliver(String key, String message) throws IOException, InterruptedException {
         try {
             ensureTopic();
-            var _ =
-                    producer.send(
-                                    new ProducerRecord<>(
-                                            topic,
-                                            bytes(notification.bucket() + "/" + notification.key()),
-                                            bytes(message)))
-                            .get();
+            var _ = producer.send(new ProducerRecord<>(topic, bytes(key), bytes(message))).get();
         } catch (ExecutionException | KafkaException e) {
             throw new IOException("topic " + topic + ": " + e.getMessage(), e);
         }

@@ -33,7 +33,7 @@ public final class NotificationConfiguration implements OperationHandler {
     private static Reply put(S3Call call, BucketRow bucket) throws IOException {
         Backend backend = call.backend();
         List<NotificationRule> rules =
-                new NotificationParser(backend.notificationTargets(), backend.ids())
+                new NotificationParser(name -> hasTarget(backend, name), backend.ids())
                         .parse(call.document(DOCUMENT_BYTES_MAX));
         // A message has what a listing shows.
         call.requireDelegable(
@@ -50,6 +50,11 @@ public final class NotificationConfiguration implements OperationHandler {
                         : NotificationDocument.of(
                                 new BucketNotifications(bucket.name(), bucket.owner(), rules)));
         return Reply.empty(200);
+    }
+
+    private static boolean hasTarget(Backend backend, String name) {
+        return backend.notificationTargets().contains(name)
+                || backend.metadata().job(TargetAddress.ROW_PREFIX + name).isPresent();
     }
 
     private static Reply get(S3Call call) {

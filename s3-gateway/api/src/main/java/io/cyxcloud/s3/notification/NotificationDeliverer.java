@@ -85,7 +85,9 @@ final class NotificationDeliverer implements AutoCloseable {
             throws InterruptedException {
         for (var next = queue.peek(); next != null && failure.get() == null; next = queue.peek()) {
             try {
-                target.deliver(next, NotificationFormatter.message(next, region));
+                target.deliver(
+                        next.bucket() + "/" + next.key(),
+                        NotificationFormatter.message(next, region));
                 queue.remove();
             } catch (IOException e) {
                 failure.compareAndSet(null, e);

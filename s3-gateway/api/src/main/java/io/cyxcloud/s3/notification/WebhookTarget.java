@@ -1,8 +1,6 @@
 package io.cyxcloud.s3.notification;
 
-import io.cyxcloud.events.notification.ObjectNotification;
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -15,27 +13,29 @@ final class WebhookTarget implements NotificationSink {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
 
-    private final URI uri;
+    private final TargetAddress.Webhook webhook;
     private final HttpClient client =
             HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(CONNECT_MAX)
                     .build();
 
-    WebhookTarget(URI uri) {
-        this.uri = uri;
+    WebhookTarget(TargetAddress.Webhook webhook) {
+        this.webhook = webhook;
     }
 
     @Override
-    public void deliver(ObjectNotification notification, String message)
-            throws IOException, InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(uri)
+    public void deliver(String key, String message) throws IOException, InterruptedException {
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(webhook.uri())
                         .timeout(RESPONSE_MAX)
                         .header("Content-Type", "application/json")
-                        .POST(BodyPublishers.ofString(message))
-                        .build();
-        HttpResponse<Void> response = client.send(request, BodyHandlers.discarding());
+                        .POST(BodyPublishers.ofString(message));
+        String token = webhook.authToken();
+        if (!token.isEmpty()) {
+            request.header("Authorization", token.contains(" ") ? token : "Bearer " + token);
+        }
+        HttpResponse<Void> response = client.send(request.build(), BodyHandlers.discarding());
         if (response.statusCode() / 100 != 2) {
             throw new IOException("the webhook returned HTTP " + response.statusCode());
         }

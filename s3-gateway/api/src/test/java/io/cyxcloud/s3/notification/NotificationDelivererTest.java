@@ -69,7 +69,7 @@ class NotificationDelivererTest {
             batch.add(notification("a", i));
             batch.add(notification("b", i));
         }
-        try (WebhookTarget webhook = new WebhookTarget(uri);
+        try (WebhookTarget webhook = new WebhookTarget(new TargetAddress.Webhook(uri, ""));
                 RestartBackoff backoff = new RestartBackoff("test");
                 NotificationDeliverer deliveries =
                         new NotificationDeliverer(webhook, "us-east-1", backoff)) {
@@ -90,9 +90,9 @@ class NotificationDelivererTest {
 
     @Test
     void parsesWebhookAndTopicAddresses() {
-        assertThat(TargetAddress.parse("https://h/x?y=z"))
-                .isEqualTo(new TargetAddress.Webhook(URI.create("https://h/x?y=z")));
-        assertThat(TargetAddress.parse("kafka:uploads"))
+        assertThat(TargetAddress.parse("a", "https://h/x?y=z", ""))
+                .isEqualTo(new TargetAddress.Webhook(URI.create("https://h/x?y=z"), ""));
+        assertThat(TargetAddress.parse("a", "kafka:uploads", ""))
                 .isEqualTo(new TargetAddress.KafkaTopic("uploads"));
     }
 
@@ -106,6 +106,6 @@ class NotificationDelivererTest {
                 "x"
             })
     void rejectsInvalidOrReservedAddresses(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse(text));
+        assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse("a", text, ""));
     }
 }

@@ -129,7 +129,7 @@ public final class BuiltInJob {
                     case PACKING -> "Pack small objects";
                     case TRANSITIONS -> "Apply lifecycle transitions";
                     case INVENTORY -> "Write inventory reports";
-                    case MIGRATION, REPLICATION, SCHEDULE, RESTORE, REWRAP ->
+                    case MIGRATION, REPLICATION, SCHEDULE, RESTORE, REWRAP, NOTIFICATION ->
                             throw new IllegalArgumentException(kind + " is not built in");
                 };
         return JobRow.of(

@@ -102,6 +102,16 @@ public final class NotificationFormatter {
         return message.toString();
     }
 
+    /** Returns a test message. Its empty list of records suits receivers that expect one. */
+    public static String testMessage(long nowMs) {
+        ObjectNode message = JsonNodeFactory.instance.objectNode();
+        message.put("Service", "CyxCloud")
+                .put("Event", "s3:TestEvent")
+                .put("Time", IsoTime.format(nowMs))
+                .putArray("Records");
+        return message.toString();
+    }
+
     /** Form-encodes a key: a space becomes a plus sign, and slashes are kept. */
     private static String encoded(String key) {
         return UriCodec.encodePath(key).replace("%20", "+");

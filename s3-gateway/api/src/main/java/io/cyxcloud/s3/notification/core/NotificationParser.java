@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,17 +27,17 @@ public final class NotificationParser {
     private static final int FILTER_LENGTH_MAX = 1_024;
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:(sns|sqs):[^:]*:[^:]*:([^:]+)");
 
-    private final Set<String> targets;
+    private final Predicate<String> targets;
     private final Supplier<UUID> ids;
 
     /**
      * Creates a parser.
      *
-     * @param targets the names of the configured targets
+     * @param targets whether a target of a name exists
      * @param ids generates ids for rules that have none
      */
-    public NotificationParser(Set<String> targets, Supplier<UUID> ids) {
-        this.targets = Set.copyOf(targets);
+    public NotificationParser(Predicate<String> targets, Supplier<UUID> ids) {
+        this.targets = targets;
         this.ids = ids;
     }
 
@@ -116,7 +117,7 @@ public final class NotificationParser {
                     .failure("The ARN could not be parsed")
                     .withArgument(service.equals("sns") ? "Topic" : "Queue", given);
         }
-        if (!targets.contains(arn.group(2))) {
+        if (!targets.test(arn.group(2))) {
             throw S3Error.INVALID_ARGUMENT
                     .failure("Unable to validate the following destination configurations")
                     .with("ArgumentName", given)

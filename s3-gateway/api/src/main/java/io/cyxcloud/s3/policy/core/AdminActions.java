@@ -18,7 +18,7 @@ public final class AdminActions {
      * #ACCESS_ALL_ACCOUNTS}.
      */
     public static final Set<String> ON_ALL_ACCOUNTS =
-            Set.of("admin:ListEvents", "admin:ListPurges");
+            Set.of("admin:ListEvents", "admin:ListPurges", "admin:SetNotificationTarget");
 
     private static final String PREFIX = "admin:";
     private static final String NAMES =
@@ -31,7 +31,7 @@ public final class AdminActions {
             ListMigrations ListNotificationTargets ListObjectEvents ListPolicyTemplates ListPurges
             ListReplication ListSnapshots LockSnapshot ManageAllJobs ManageOwnKeys PurgeObject
             RemoveDisk RemoveMachine ReplaceDisk RestoreHistory RewrapEncryptionKey
-            RotateEncryptionKey ScanEncryptionKeyUses SetBucketQuota
+            RotateEncryptionKey ScanEncryptionKeyUses SetBucketQuota SetNotificationTarget
             SetMaintenance SetRebalance SetReplicationTarget SetUserQuota StartMigration TrimHistory
             UpdateJob UpdateMigration UpdateReplication ValidatePolicy
             """;

@@ -11,7 +11,6 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NotificationParserTest {
     private static final NotificationParser PARSER =
-            new NotificationParser(Set.of("hook"), () -> new UUID(1, 2));
+            new NotificationParser("hook"::equals, () -> new UUID(1, 2));
 
     private static List<NotificationRule> parse(String configurations) {
         String document =

@@ -1,0 +1,107 @@
+package io.cyxcloud.admin.notification;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.None;
+import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
+import io.cyxcloud.jobs.notification.ManagedTargets;
+import io.cyxcloud.s3.notification.NotificationSink;
+import io.cyxcloud.s3.notification.TargetAddress;
+import io.cyxcloud.s3.notification.core.NotificationFormatter;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Implements the endpoints for notification targets. Thread-safe. */
+public final class NotificationRoutes {
+    private final AdminCluster cluster;
+    private final ManagedTargets managed;
+    private final Map<String, TargetAddress> configured;
+
+    private NotificationRoutes(AdminCluster cluster) throws IOException, InterruptedException {
+        this.cluster = cluster;
+        this.managed = new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets());
+        this.configured = ConfiguredTargets.of(cluster.config());
+    }
+
+    public static List<Route<?, ?>> of(AdminCluster cluster) {
+        return List.of(
+                Route.of(NotificationApi.LIST, (by, _) -> new NotificationRoutes(cluster).list(by)),
+                Route.of(
+                        NotificationApi.PUT,
+                        (_, target) -> new NotificationRoutes(cluster).put(target)),
+                Route.of(
+                        NotificationApi.DELETE,
+                        (_, target) -> new NotificationRoutes(cluster).delete(target.name())),
+                Route.of(
+                        NotificationApi.TEST,
+                        (_, target) -> new NotificationRoutes(cluster).test(target.name())));
+    }
+
+    private NotificationApi.Targets list(Caller caller) {
+        boolean mayChange = caller.isAllowed(NotificationApi.SET, "*");
+        Map<String, String> all = new TreeMap<>(managed.list());
+        configured.forEach((name, address) -> all.put(name, address.toString()));
+        return new NotificationApi.Targets(
+                all.keySet().stream()
+                        .map(name ->
+                                new NotificationApi.Target(
+                                        name,
+                                        "arn:aws:sqs:::" + name,
+                                        mayChange ? all.get(name) : null,
+                                        configured.containsKey(name)))
+                        .toList());
+    }
+
+    private NotificationApi.TargetChange put(NotificationApi.PutTarget target) {
+        requireNotConfigured(target.name());
+        String token = Objects.toString(target.authToken(), "");
+        return new NotificationApi.TargetChange(
+                managed.put(target.name(), target.address(), token, target.dryRun()));
+    }
+
+    private None delete(String name) {
+        requireNotConfigured(name);
+        if (!managed.remove(name)) {
+            throw notFound(name);
+        }
+        return None.VALUE;
+    }
+
+    private None test(String name) throws IOException, InterruptedException {
+        TargetAddress address =
+                Optional.ofNullable(configured.get(name))
+                        .or(() -> managed.find(name))
+                        .orElseThrow(() -> notFound(name));
+        KafkaAccess kafka = cluster.context().kafka();
+        try (NotificationSink sink = NotificationSink.open(address, kafka)) {
+            sink.deliver("", NotificationFormatter.testMessage(System.currentTimeMillis()));
+            return None.VALUE;
+        } catch (IOException e) {
+            throw AdminException.conflict(
+                    "%s did not accept the test event: %s. Check the address and the token"
+                            .formatted(
+                                    address, Objects.toString(e.getMessage(), "cannot connect")));
+        }
+    }
+
+    private void requireNotConfigured(String name) {
+        if (configured.containsKey(name)) {
+            throw AdminException.conflict(
+                    "the server's settings or environment define the target "
+                            + name
+                            + "; change it there");
+        }
+    }
+
+    private static AdminException notFound(String name) {
+        return AdminException.notFound("there is no notification target " + name);
+    }
+}
