@@ -1,9 +1,11 @@
 """MinIO's client, with the alias that the recipe creates."""
 
 import json
+import os
+import tempfile
 
 from clientchecks.current.shared import BUCKET, MIB, fetch, make_file
-from clientchecks.harness import require_equal, run, same_trees, sha256
+from clientchecks.harness import require_equal, run, running, same_trees, sha256, wait_until
 
 RECIPE = "mc 2025-08"
 ROOT = f"cyx/{BUCKET}/mc"
@@ -39,4 +41,20 @@ def versions_and_undo():
     mc("rb", "--force", bucket)
 
 
-CHECKS = [rename_and_mirror_back, multipart_upload_with_tags_and_a_share, versions_and_undo]
+def mirror_follows_changes():
+    mc("cp", "photos/cat.jpg", f"{ROOT}/watched/first")
+    os.mkdir("watched")
+    command = ["mc", "mirror", "--watch", "--remove", f"{ROOT}/watched", "watched"]
+    with tempfile.TemporaryFile("a+b") as log, running(command, log) as process:
+
+        def receives_upload():  # mc starts to listen and to list at once, so it can miss the first ones.
+            mc("cp", "photos/cat.jpg", f"{ROOT}/watched/a b+c")
+            return os.path.exists("watched/a b+c")
+
+        wait_until(lambda: os.path.exists("watched/first"), process, log, 60)
+        wait_until(receives_upload, process, log, 60)
+        mc("rm", f"{ROOT}/watched/first")
+        wait_until(lambda: not os.path.exists("watched/first"), process, log, 60)
+
+
+CHECKS = [rename_and_mirror_back, multipart_upload_with_tags_and_a_share, versions_and_undo, mirror_follows_changes]

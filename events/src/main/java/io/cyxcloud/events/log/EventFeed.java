@@ -8,6 +8,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,14 @@ public final class EventFeed implements AutoCloseable {
 
         public LogPosition position() {
             return new LogPosition(record.partition(), record.offset());
+        }
+
+        /** Returns the text of a header; empty if the record has none of that name. */
+        public String header(String name) {
+            Header header = record.headers().lastHeader(name);
+            return header == null || header.value() == null
+                    ? ""
+                    : new String(header.value(), StandardCharsets.UTF_8);
         }
 
         /** Returns the record timestamp, Unix ms. */
@@ -199,6 +209,15 @@ public final class EventFeed implements AutoCloseable {
             }
         });
         reader.seek(offsets);
+    }
+
+    /**
+     * Makes reading throw {@link LogGapException} if any further record is missing, and returns the
+     * feed.
+     */
+    public EventFeed requireNoGap() {
+        reader.requireComplete(_ -> true);
+        return this;
     }
 
     private int partitionCount(Topic<?> topic) {

@@ -28,6 +28,11 @@ public enum EventType {
     OBJECT_ANNOTATION_DELETE("ObjectAnnotation:Delete"),
     OBJECT_ACL_PUT("ObjectAcl:Put"),
     OBJECT_RETENTION_PUT("ObjectRetention:Put"),
+    /** Never occurs. It is among the defaults of MinIO's clients. */
+    OBJECT_ACCESSED("ObjectAccessed:*"),
+    /** Only for listeners, like the next. MinIO reports both with the asterisk. */
+    BUCKET_CREATED("BucketCreated:*"),
+    BUCKET_REMOVED("BucketRemoved:*"),
     LIFECYCLE_TRANSITION("LifecycleTransition");
 
     private final String text;
@@ -44,6 +49,10 @@ public enum EventType {
     /** Returns the type whose {@link #text} is the given name. */
     public static Optional<EventType> of(String text) {
         return Stream.of(values()).filter(type -> type.text.equals(text)).findFirst();
+    }
+
+    public boolean isOfBucket() {
+        return this == BUCKET_CREATED || this == BUCKET_REMOVED;
     }
 
     /** Returns whether this type is {@code other} or a wildcard that includes it. */

@@ -1,13 +1,14 @@
 package io.cyxcloud.events.notification;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Routes matching object events to a notification target.
  *
  * @param id rule id, unique within the bucket
- * @param arn target ARN as submitted; its last part is the target name
+ * @param arn target ARN as submitted, which contains the target name
  * @param events event types to match; at least one
  * @param prefix required key prefix; null for any
  * @param suffix required key suffix; null for any
@@ -18,13 +19,38 @@ public record NotificationRule(
         List<EventType> events,
         @Nullable String prefix,
         @Nullable String suffix) {
+    private static final Pattern MINIO_ARN =
+            Pattern.compile("arn:minio:sqs:[^:]*:[^:]+:(webhook|kafka)");
+
     public NotificationRule {
         events = List.copyOf(events);
     }
 
     /** Returns the target name, as configured by the operator. */
     public String target() {
-        return arn.substring(arn.lastIndexOf(':') + 1);
+        return isMinio() ? arn.split(":", -1)[4] : arn.substring(arn.lastIndexOf(':') + 1);
+    }
+
+    /** Returns whether the ARN has MinIO's form, which selects MinIO's messages. */
+    public boolean isMinio() {
+        return MINIO_ARN.matcher(arn).matches();
+    }
+
+    /**
+     * Returns the type under which this rule reports an event, or null if it does not. MinIO's
+     * clients expect an expiration among the removals.
+     */
+    public @Nullable EventType match(EventType event, String key) {
+        if (covers(event, key)) {
+            return event;
+        }
+        EventType removal =
+                switch (event) {
+                    case LIFECYCLE_EXPIRATION_DELETE -> EventType.OBJECT_REMOVED_DELETE;
+                    case LIFECYCLE_EXPIRATION_MARKER -> EventType.OBJECT_REMOVED_MARKER;
+                    default -> null;
+                };
+        return removal != null && isMinio() && covers(removal, key) ? removal : null;
     }
 
     public boolean covers(EventType event, String key) {

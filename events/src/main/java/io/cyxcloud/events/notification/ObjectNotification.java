@@ -2,6 +2,10 @@ package io.cyxcloud.events.notification;
 
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param storageClass the new storage class; null unless the event is a lifecycle transition
  * @param annotation the annotation for an event about one; otherwise null
  * @param origin the cause of the event
+ * @param minioMetadata see {@link #minioMetadata(Map, Map)}; null unless the message has MinIO's
+ *     form
  */
 public record ObjectNotification(
         String target,
@@ -39,4 +45,27 @@ public record ObjectNotification(
         @Nullable Integer partNumber,
         @Nullable String storageClass,
         @Nullable NotifiedAnnotation annotation,
-        RequestOrigin origin) {}
+        RequestOrigin origin,
+        @Nullable Map<String, String> minioMetadata) {
+    /**
+     * The header of an object event that clients can listen to. It has what the event alone does
+     * not show: the {@link EventType#text}, and in a versioned bucket a space and the S3 version
+     * id.
+     */
+    public static final String HEADER = "cyx-s3-event";
+
+    private static final Pattern WORD_START = Pattern.compile("(?<![^-])[a-z]");
+
+    /** Merges a version's stored headers and its user metadata, named as in MinIO's messages. */
+    public static Map<String, String> minioMetadata(
+            Map<String, String> headers, Map<String, String> userMetadata) {
+        Map<String, String> all = new TreeMap<>(headers);
+        userMetadata.forEach((name, value) ->
+                all.put(
+                        WORD_START
+                                .matcher("x-amz-meta-" + name)
+                                .replaceAll(first -> first.group().toUpperCase(Locale.ROOT)),
+                        value));
+        return all;
+    }
+}

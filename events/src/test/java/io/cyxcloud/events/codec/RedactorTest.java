@@ -44,6 +44,7 @@ class RedactorTest {
                     "ObjectContent.checksums",
                     "ObjectContent.partChecksums",
                     "ObjectContent.partEtags",
+                    "ObjectNotification.minioMetadata",
                     "ObjectTagged.tags",
                     "TagObject.tags",
                     "UploadCompleted.completion",

@@ -16,6 +16,7 @@ import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.iam.IamDirectory;
 import io.cyxcloud.s3.logging.AccessLogObjectWriter;
+import io.cyxcloud.s3.notification.Listeners;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 /** A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path. */
 public final class S3Gateway implements AutoCloseable {
     private final S3Server server;
+    private final Listeners listeners;
     private final AccessLogObjectWriter logObjects;
 
-    private S3Gateway(S3Server server, Backend backend) {
+    private S3Gateway(S3Server server, Backend backend, Listeners listeners) {
+        this.listeners = listeners;
         this.server = server;
         this.logObjects = new AccessLogObjectWriter(backend);
     }
@@ -88,12 +91,20 @@ public final class S3Gateway implements AutoCloseable {
                                 config.requestsPerSecondMax(), config.requestsPerKeyMax()),
                         writes,
                         config.signatureV2());
-        return new S3Gateway(S3Server.start(config, dispatcher, probes, listener), backend);
+        return new S3Gateway(
+                S3Server.start(config, dispatcher, probes, listener),
+                backend,
+                dispatcher.listeners());
     }
 
     /** Returns the bound port. */
     public int port() {
         return server.port();
+    }
+
+    /** Returns the clients that listen for notifications. */
+    public Listeners listeners() {
+        return listeners;
     }
 
     /** Returns the writer of server access log objects. */
@@ -126,6 +137,7 @@ public final class S3Gateway implements AutoCloseable {
      */
     @Override
     public void close() {
+        listeners.close();
         server.close();
     }
 }

@@ -9,6 +9,7 @@ import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.dispatch.WriteLimiter;
 import io.cyxcloud.s3.http.Probes;
+import io.cyxcloud.s3.notification.Listeners;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
@@ -103,6 +104,18 @@ final class LoopbackGateway implements AutoCloseable {
     /** Replaces the identity policies of a user. */
     void setPolicies(String user, IdentityPolicies policies) {
         credentials.put(credentials.find(user).orElseThrow().with(policies));
+    }
+
+    Listeners listeners() {
+        return gateway.listeners();
+    }
+
+    int requestsInFlight() {
+        return gateway.requestsInFlight();
+    }
+
+    MemoryCredentials credentials() {
+        return credentials;
     }
 
     void enableObjectLock(String bucket) {

@@ -33,10 +33,15 @@ class RequestModelTest {
     private static final List<ApiOperation> IMPLEMENTED =
             S3Api.OPERATIONS.stream().filter(api -> api.handler() != null).toList();
 
-    /** POST Object is in no SDK. The others are in the JavaScript SDK, but not yet in Java's. */
+    /**
+     * POST Object and MinIO's extensions are in no SDK. The others are in the JavaScript SDK, but
+     * not yet in Java's.
+     */
     private static final Set<String> BEYOND_SDK =
             Set.of(
                     "POST Object",
+                    "ListenBucketNotification",
+                    "ListenNotification",
                     "GetPart",
                     "GetBucketDefaultStorageClass",
                     "PutBucketDefaultStorageClass");

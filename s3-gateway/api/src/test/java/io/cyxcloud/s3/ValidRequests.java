@@ -44,6 +44,9 @@ final class ValidRequests {
             String value = selector.value().startsWith("{") ? "1" : selector.value();
             fields.put("?" + selector.name(), selector.name().equals("uploadId") ? UPLOAD : value);
         }
+        if (api.name().startsWith("Listen")) { // ListenIT covers the filters.
+            fields.putAll(Map.of("?events", "s3:ObjectCreated:Put", "?prefix", "", "?suffix", ""));
+        }
         if (api.route().header() != null) {
             fields.put(api.route().header(), "bucket/source");
         }

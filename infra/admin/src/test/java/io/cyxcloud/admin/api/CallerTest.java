@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CallerTest {
     @ParameterizedTest
-    @ValueSource(strings = {"admin:ListEvents", "admin:ListPurges"})
+    @ValueSource(strings = {"admin:ListEvents", "admin:ListPurges", "admin:SetNotificationTarget"})
     void theKeysOfAllAccountsNeedTheRightToAllAccounts(String action) {
         assertThat(member(allow(action)).isAllowed(action, "*")).isFalse();
         assertThat(member(allow(action), allow("admin:AccessAllAccounts")).isAllowed(action, "*"))

@@ -121,7 +121,7 @@ export const NOTIFICATIONS = {
     const {targets} = await get('notification-targets');
     if (!targets.length)
       throw new Error(
-        'This cluster has no notification targets. An operator adds them with the setting notifications.targets.',
+        'This cluster has no notification targets. An administrator adds them under Notification targets.',
       );
     return [
       field(

@@ -65,11 +65,14 @@ class GuardsIT {
     private static final String FOR_OPERATORS =
             "searchEvents followEvents resyncReplication detachMigration deleteSnapshot";
 
+    /** Their responses do not end. ListenIT covers the policies, which are their only guards. */
+    private static final String LISTENERS = " LISTEN_BUCKET_NOTIFICATION LISTEN_NOTIFICATION";
+
     @Test
     void everyOperationAndEveryEndpointForABucketHasARow() {
         List<String> known = new ArrayList<>();
         PATHS.forEach(path -> known.add(path.name().replaceFirst("-.*", "")));
-        known.addAll(List.of((WITHOUT_VERSIONS + FOR_OPERATORS).split("\\s+", -1)));
+        known.addAll(List.of((WITHOUT_VERSIONS + FOR_OPERATORS + LISTENERS).split("\\s+", -1)));
         Stream<String> endpoints =
                 AdminService.of(AdminCluster.local(new ConfigLoader().load())).endpoints().stream()
                         .filter(endpoint ->

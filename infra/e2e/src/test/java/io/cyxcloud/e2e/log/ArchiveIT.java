@@ -521,7 +521,8 @@ class ArchiveIT {
                 null,
                 null,
                 null,
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
     }
 
     static Heartbeat heartbeat() {

@@ -79,6 +79,8 @@ public final class LogPermissions {
                             .read(Topics.IDENTITY_EVENTS, Topics.CHECKPOINTS)
                             // After a recovery, it waits for the identity fold.
                             .add(GROUP, Scope.EXACT, "cyx-placement", DESCRIBE)
+                            // Clients listen to these.
+                            .read(Topics.OBJECT_EVENTS, Topics.BUCKET_EVENTS)
                             // A read as of a log position looks up that command's timestamp.
                             .read(Topics.OBJECT_COMMANDS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)

@@ -53,6 +53,7 @@ import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.logging.AccessLog;
 import io.cyxcloud.s3.logging.LogDelivery;
+import io.cyxcloud.s3.notification.KafkaChangeFeed;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
@@ -241,6 +242,7 @@ final class GatewayRole {
                                                                 ConsoleSection.localGateway(
                                                                         config, port.get()))))));
         port.set(listening.port());
+        listening.listeners().readFrom(() -> new KafkaChangeFeed(context.kafka()));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, gate);

@@ -132,7 +132,7 @@ final class CommandEffects {
     }
 
     /** The log has inline bytes once, in the command that the event names. */
-    private static ObjectEvent withoutInlineBytes(ObjectEvent event) {
+    public static ObjectEvent withoutInlineBytes(ObjectEvent event) {
         if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
             return new ObjectCommitted(
                     e.commandId(),

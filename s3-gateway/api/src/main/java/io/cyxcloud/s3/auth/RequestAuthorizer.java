@@ -190,6 +190,14 @@ public record RequestAuthorizer(
                 == Verdict.DENIED;
     }
 
+    /**
+     * Returns the authorizer of a long request at a later time, with its sender's current policies.
+     */
+    public RequestAuthorizer at(Authentication sender, long laterMs) {
+        return new RequestAuthorizer(
+                policies, sender, head, peer, regions, laterMs, staleOk, onEvaluation);
+    }
+
     /** Returns the bucket's ACL settings. */
     public BucketAcls acls(BucketRow bucket) {
         return policies.of(bucket).acls();

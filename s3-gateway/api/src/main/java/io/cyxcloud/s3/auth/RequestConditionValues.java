@@ -78,6 +78,8 @@ record RequestConditionValues(
     private static final Set<Action> LISTING =
             EnumSet.of(
                     Action.LIST_BUCKET,
+                    Action.LISTEN_BUCKET_NOTIFICATION,
+                    Action.LISTEN_NOTIFICATION,
                     Action.LIST_BUCKET_VERSIONS,
                     Action.LIST_BUCKET_AS_OF,
                     Action.LIST_BUCKET_MULTIPART_UPLOADS);

@@ -44,6 +44,8 @@ import io.cyxcloud.s3.multipart.ListMultipartUploads;
 import io.cyxcloud.s3.multipart.ListParts;
 import io.cyxcloud.s3.multipart.UploadPartCopy;
 import io.cyxcloud.s3.multipart.UploadPartHandler;
+import io.cyxcloud.s3.notification.ListenNotification;
+import io.cyxcloud.s3.notification.Listeners;
 import io.cyxcloud.s3.notification.NotificationConfiguration;
 import io.cyxcloud.s3.object.CopyObject;
 import io.cyxcloud.s3.object.DeleteObject;
@@ -109,6 +111,7 @@ public final class S3Dispatcher {
     private static final Set<Operation> AUTHENTICATED_ONLY =
             EnumSet.of(
                     Operation.LIST_BUCKETS,
+                    Operation.LISTEN_NOTIFICATION,
                     Operation.CREATE_BUCKET,
                     Operation.CREATE_MULTIPART_UPLOAD,
                     Operation.COPY_OBJECT,
@@ -120,7 +123,11 @@ public final class S3Dispatcher {
      * form is read.
      */
     private static final Set<Operation> WITHOUT_BUCKET_CHECK =
-            EnumSet.of(Operation.LIST_BUCKETS, Operation.CREATE_BUCKET, Operation.POST_OBJECT);
+            EnumSet.of(
+                    Operation.LIST_BUCKETS,
+                    Operation.LISTEN_NOTIFICATION,
+                    Operation.CREATE_BUCKET,
+                    Operation.POST_OBJECT);
 
     /** Clients find a bucket's region with these, often unsigned, so a denial reports it too. */
     private static final Set<Operation> REPORTS_REGION =
@@ -145,6 +152,7 @@ public final class S3Dispatcher {
     private final DefaultStorageClasses defaultClasses;
     private final QuotaEnforcer quotas;
     private final WebsiteHandler websites;
+    private final Listeners listeners = new Listeners();
     private final AccessKeyLimiter limits;
     private final WriteLimiter writes;
     private final Map<Operation, OperationHandler> handlers = new EnumMap<>(Operation.class);
@@ -418,6 +426,10 @@ public final class S3Dispatcher {
         }
     }
 
+    public Listeners listeners() {
+        return listeners;
+    }
+
     private AccountMembers members() {
         return accounts == null ? AccountMembers.NONE : accounts.members();
     }
@@ -477,6 +489,8 @@ public final class S3Dispatcher {
             case GET_BUCKET_POLICY_STATUS -> BucketPolicyDocument::status;
             case OBJECT_LOCK_CONFIGURATION -> new ObjectLockConfiguration();
             case BUCKET_NOTIFICATION -> new NotificationConfiguration();
+            case LISTEN_BUCKET_NOTIFICATION, LISTEN_NOTIFICATION ->
+                    new ListenNotification(listeners, backend.metadata());
             case BUCKET_LOGGING -> new BucketLogging();
             case BUCKET_WEBSITE ->
                     new BucketSettingHandler(

@@ -182,7 +182,8 @@ final class HttpExchange {
                         RequestTarget.sanitize(text(request.uri())),
                         response.getStatusCode(),
                         error == null ? "" : error.code(),
-                        aborted,
+                        // A listener normally ends by disconnecting.
+                        aborted && (sink == null || !sink.isUnbounded()),
                         body.readBytes(),
                         sink == null ? documentBytes : sink.writtenBytes(),
                         sender == null ? "" : sender.ownerId(),
@@ -250,8 +251,12 @@ final class HttpExchange {
     }
 
     private void stream(Reply.Content content) throws IOException {
-        boolean unread = body.hasMore() && !isMultiplexed();
-        if (unread) {
+        boolean isUnbounded = content.lengthBytes() == Reply.Content.UNBOUNDED;
+        if (isUnbounded) {
+            permit.close(); // Listeners have their own limit.
+        }
+        boolean closes = (body.hasMore() || isUnbounded) && !isMultiplexed();
+        if (closes) {
             response.putHeader("Connection", "close");
         }
         ResponseSink out =
@@ -262,13 +267,17 @@ final class HttpExchange {
                         permit,
                         () -> {
                             begin(content.status(), content.headers());
-                            response.putHeader(
-                                    "Content-Length", Long.toString(content.lengthBytes()));
+                            if (isUnbounded) {
+                                response.setChunked(true);
+                            } else {
+                                response.putHeader(
+                                        "Content-Length", Long.toString(content.lengthBytes()));
+                            }
                         });
         sink = out;
         content.body().writeTo(out);
         out.finish();
-        if (unread) {
+        if (closes) {
             discard();
             var _ = request.connection().close();
         }

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.http;
 
 import io.cyxcloud.ingest.api.BodySink;
 import io.cyxcloud.s3.config.GatewayConfig;
+import io.cyxcloud.s3.request.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.http.HttpServerResponse;
@@ -73,6 +74,10 @@ final class ResponseSink implements BodySink {
         return writtenBytes > LARGE_BYTES_MIN;
     }
 
+    boolean isUnbounded() {
+        return declaredBytes == Reply.Content.UNBOUNDED;
+    }
+
     /** Returns whether the headers may have been sent, which rules out an error response. */
     boolean hasStarted() {
         return started;
@@ -104,7 +109,7 @@ final class ResponseSink implements BodySink {
      * @throws IOException if fewer bytes were written than declared
      */
     void finish() throws IOException {
-        if (writtenBytes != declaredBytes) {
+        if (writtenBytes != declaredBytes && !isUnbounded()) {
             throw new IOException(
                     "wrote %d of %d declared bytes".formatted(writtenBytes, declaredBytes));
         }

@@ -8,6 +8,7 @@ import io.cyxcloud.placement.client.NotificationDocument;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import io.cyxcloud.s3.notification.core.NotificationParser;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
@@ -41,6 +42,13 @@ public final class NotificationConfiguration implements OperationHandler {
                         .map(rule -> Objects.requireNonNullElse(rule.prefix(), ""))
                         .map(RequiredPermission::forListing)
                         .toList());
+        // MinIO's messages also have the object's metadata.
+        rules.stream()
+                .filter(NotificationRule::isMinio)
+                .map(rule -> Objects.requireNonNullElse(rule.prefix(), ""))
+                .forEach(prefix ->
+                        call.requireDelegable(
+                                RequiredPermission.onEveryKey(prefix, Action.GET_OBJECT)));
         BucketSettingHandler.set(
                 call,
                 bucket,

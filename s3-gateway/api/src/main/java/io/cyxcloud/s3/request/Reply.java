@@ -30,6 +30,9 @@ public sealed interface Reply {
     /** A response with object data. The headers are sent with the first byte. */
     record Content(int status, Map<String, String> headers, long lengthBytes, Body body)
             implements Reply {
+        /** The length of a body that lasts as long as its client listens. */
+        public static final long UNBOUNDED = Long.MAX_VALUE;
+
         public Content {
             headers = Map.copyOf(headers);
         }

@@ -140,6 +140,8 @@ public final class RequiredPermissions {
                                     ? Action.DELETE_BUCKET_POLICY
                                     : byMethod(Action.GET_BUCKET_POLICY, Action.PUT_BUCKET_POLICY));
             case GET_BUCKET_POLICY_STATUS -> all(Action.GET_BUCKET_POLICY_STATUS);
+            case LISTEN_BUCKET_NOTIFICATION -> all(Action.LISTEN_BUCKET_NOTIFICATION);
+            case LISTEN_NOTIFICATION -> all(Action.LISTEN_NOTIFICATION);
             case BUCKET_NOTIFICATION ->
                     all(byMethod(Action.GET_BUCKET_NOTIFICATION, Action.PUT_BUCKET_NOTIFICATION));
             case BUCKET_LOGGING ->

@@ -38,7 +38,8 @@ class NotificationDelivererTest {
                 null,
                 null,
                 null,
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
     }
 
     /** Every third request fails. Nothing is lost, and each key's notifications stay in order. */
@@ -90,6 +91,8 @@ class NotificationDelivererTest {
 
     @Test
     void parsesWebhookAndTopicAddresses() {
+        assertThat(TargetAddress.parse("a", "http://u:p@h", ""))
+                .isEqualTo(new TargetAddress.Webhook(URI.create("http://u:p@h"), "Basic dTpw"));
         assertThat(TargetAddress.parse("a", "https://h/x?y=z", ""))
                 .isEqualTo(new TargetAddress.Webhook(URI.create("https://h/x?y=z"), ""));
         assertThat(TargetAddress.parse("a", "kafka:uploads", ""))

@@ -5,6 +5,7 @@ import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.NotifiedAnnotation;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.Annotation;
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
@@ -45,7 +46,10 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.api.row.VersionRow;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Derives S3 event notifications for a bucket's targets from object events. */
@@ -103,37 +107,58 @@ public final class NotificationDeriver {
             if (change == null) {
                 continue;
             }
+            // MinIO's rules may overlap, but a target gets one message.
+            Set<String> arns = new HashSet<>();
             for (NotificationRule rule : before.notifications().rules()) {
-                if (rule.covers(change.type(), command.key())) {
+                EventType type = rule.match(change.type(), command.key());
+                if (type != null && arns.add(rule.arn())) {
                     long sequencer = offset * SEQUENCERS_PER_OFFSET + i;
                     notifications.add(
-                            notification(before, rule, command, change, sequencer, timeMs));
+                            notification(before, rule, type, command, change, sequencer, timeMs));
                 }
             }
         }
         return notifications;
     }
 
+    /** Returns the {@link ObjectNotification#HEADER} of a decided event, or null if it has none. */
+    public static @Nullable String header(ObjectState before, ForKey command, ObjectEvent event) {
+        VersionChange change =
+                event instanceof AnnotationsChanged ? null : changeOf(before, command, event);
+        if (change == null) {
+            return null;
+        }
+        String version = versionId(before, command, change);
+        return version == null ? change.type().text() : change.type().text() + " " + version;
+    }
+
+    private static @Nullable String versionId(
+            ObjectState state, ForKey command, VersionChange change) {
+        // A replica or an undeleted version has the id of its original.
+        ReplicaOrigin original = ReplicationDecider.originOf(command);
+        VersionName name = original == null ? change.version() : original.name();
+        return state.rules().isVersioned() ? name.text() : null;
+    }
+
     private static ObjectNotification notification(
             ObjectState state,
             NotificationRule rule,
+            EventType type,
             ForKey command,
             VersionChange change,
             long sequencer,
             long timeMs) {
         ObjectVersion written = change.written();
-        // A replica or an undeleted version has the id of its original.
-        ReplicaOrigin original = ReplicationDecider.originOf(command);
-        VersionName name = original == null ? change.version() : original.name();
-        VersionName version = state.rules().isVersioned() ? name : null;
+        ObjectAttributes attributes =
+                written == null ? ObjectAttributes.DEFAULT : written.attributes();
         return new ObjectNotification(
                 rule.target(),
                 rule.id(),
-                change.type(),
+                type,
                 state.notifications().bucket(),
                 state.notifications().owner(),
                 command.key(),
-                version == null ? null : version.text(),
+                versionId(state, command, change),
                 written == null ? null : written.sizeBytes(),
                 written == null ? null : written.etag(),
                 sequencer,
@@ -144,7 +169,11 @@ public final class NotificationDeriver {
                         ? written.attributes().storageClass()
                         : null,
                 change.annotation(),
-                command.origin());
+                command.origin(),
+                rule.isMinio()
+                        ? ObjectNotification.minioMetadata(
+                                attributes.headers(), attributes.userMetadata())
+                        : null);
     }
 
     private static List<ObjectNotification> ofUpload(
@@ -171,7 +200,8 @@ public final class NotificationDeriver {
                                 part == null ? null : part.number(),
                                 null,
                                 null,
-                                command.origin()))
+                                command.origin(),
+                                rule.isMinio() ? Map.of() : null))
                 .toList();
     }
 

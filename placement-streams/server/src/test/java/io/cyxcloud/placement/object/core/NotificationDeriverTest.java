@@ -115,7 +115,35 @@ class NotificationDeriverTest {
                 null,
                 null,
                 null,
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
+    }
+
+    @Test
+    void overlappingMinioRulesSendOneMessageAndCoverExpirations() {
+        var rule =
+                new NotificationRule(
+                        "m",
+                        "arn:minio:sqs::hook:webhook",
+                        List.of(EventType.OBJECT_CREATED, EventType.OBJECT_REMOVED),
+                        null,
+                        null);
+        given(BucketVersioning.ENABLED, rule, rule);
+        assertThat(when(commit(1, WriteMethod.PUT)))
+                .singleElement()
+                .matches(one -> one.target().equals("hook") && one.minioMetadata() != null);
+        assertThat(rule.match(EventType.LIFECYCLE_EXPIRATION_DELETE, "k"))
+                .isEqualTo(EventType.OBJECT_REMOVED_DELETE);
+        assertThat(ALL_ELSE.match(EventType.LIFECYCLE_EXPIRATION_DELETE, "k")).isNull();
+    }
+
+    @Test
+    void theHeaderForListenersAgreesWithTheNotification() {
+        given(BucketVersioning.ENABLED, ALL_WRITES);
+        CommitObject copy = commit(1, WriteMethod.COPY);
+        ObjectEvent event = ObjectDecider.decide(state, copy, 9).events().getFirst();
+        assertThat(NotificationDeriver.header(state, copy, event))
+                .isEqualTo("ObjectCreated:Copy " + when(copy).getFirst().version());
     }
 
     @Test
@@ -170,7 +198,8 @@ class NotificationDeriverTest {
                                 3,
                                 null,
                                 null,
-                                RequestOrigin.UNKNOWN));
+                                RequestOrigin.UNKNOWN,
+                                null));
         assertThat(
                         when(
                                 new CommitPart(
@@ -200,7 +229,8 @@ class NotificationDeriverTest {
                                 null,
                                 null,
                                 null,
-                                RequestOrigin.UNKNOWN));
+                                RequestOrigin.UNKNOWN,
+                                null));
     }
 
     @Test
@@ -230,7 +260,8 @@ class NotificationDeriverTest {
                                 null,
                                 null,
                                 null,
-                                RequestOrigin.UNKNOWN));
+                                RequestOrigin.UNKNOWN,
+                                null));
         assertThat(when(commit(1, WriteMethod.COPY))).as("a retry").isEmpty();
         assertThat(when(new TagObject(command(2), BUCKET, "k", null, Map.of("a", "b"), 9)))
                 .extracting(ObjectNotification::event)
@@ -273,7 +304,8 @@ class NotificationDeriverTest {
                                 null,
                                 "GLACIER",
                                 null,
-                                RequestOrigin.UNKNOWN));
+                                RequestOrigin.UNKNOWN,
+                                null));
     }
 
     @Test

@@ -25,6 +25,12 @@ public final class CanonicalRequest {
      * @param signedHeaders lower-case names, sorted
      */
     public static String of(RequestHead head, List<String> signedHeaders, String payloadHash) {
+        return of(head, signedHeaders, payloadHash, true);
+    }
+
+    /** SigV4 sorts the values of a repeated parameter, but MinIO's Go client does not. */
+    static String of(
+            RequestHead head, List<String> signedHeaders, String payloadHash, boolean sortsValues) {
         StringBuilder headers = new StringBuilder();
         for (String name : signedHeaders) {
             headers.append(name).append(':');
@@ -38,7 +44,7 @@ public final class CanonicalRequest {
                 "\n",
                 head.method(),
                 UriCodec.encodePath(head.path()),
-                head.query().canonical(name -> !name.equals(SIGNATURE_PARAMETER)),
+                head.query().canonical(name -> !name.equals(SIGNATURE_PARAMETER), sortsValues),
                 headers,
                 String.join(";", signedHeaders),
                 payloadHash);

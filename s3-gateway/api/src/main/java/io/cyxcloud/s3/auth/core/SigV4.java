@@ -15,6 +15,7 @@ import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,15 +204,22 @@ public final class SigV4 {
             List<String> payloadHashes,
             String amzDate,
             SigningKey key) {
+        Predicate<String> isSigned =
+                request ->
+                        HeaderText.signedForms(request).stream()
+                                .map(form ->
+                                        key.sign(
+                                                CanonicalRequest.stringToSign(
+                                                        form, amzDate, claim.scope())))
+                                .anyMatch(signature ->
+                                        Hashes.constantTimeEquals(signature, claim.signature()));
         String canonical = "";
         for (String hash : payloadHashes) {
             canonical = CanonicalRequest.of(head, claim.signedHeaders(), hash);
-            for (String form : HeaderText.signedForms(canonical)) {
-                String signature =
-                        key.sign(CanonicalRequest.stringToSign(form, amzDate, claim.scope()));
-                if (Hashes.constantTimeEquals(signature, claim.signature())) {
-                    return hash;
-                }
+            if (isSigned.test(canonical)
+                    || isSigned.test(
+                            CanonicalRequest.of(head, claim.signedHeaders(), hash, false))) {
+                return hash;
             }
         }
         throw S3Error.SIGNATURE_DOES_NOT_MATCH

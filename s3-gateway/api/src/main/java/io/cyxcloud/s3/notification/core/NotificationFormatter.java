@@ -11,6 +11,7 @@ import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Formats notification configurations and event messages as S3 does. */
@@ -32,8 +33,8 @@ public final class NotificationFormatter {
             }
             if (rule.prefix() != null || rule.suffix() != null) {
                 xml.open("Filter").open("S3Key");
-                filter(xml, "Prefix", rule.prefix());
-                filter(xml, "Suffix", rule.suffix());
+                filter(xml, rule.isMinio() ? "prefix" : "Prefix", rule.prefix());
+                filter(xml, rule.isMinio() ? "suffix" : "Suffix", rule.suffix());
                 xml.close().close();
             }
             xml.close();
@@ -47,8 +48,24 @@ public final class NotificationFormatter {
         }
     }
 
-    /** Returns S3's JSON event message with a single record. */
+    /** Returns the JSON message for a target, with a single record. */
     public static String message(ObjectNotification notification, String region) {
+        String key = notification.key();
+        if (notification.minioMetadata() == null) {
+            return records(notification, region, encoded(key)).toString();
+        }
+        return records(notification, region, encoded(key).replace("/", "%2F"))
+                .put("EventName", NotificationParser.EVENT_PREFIX + notification.event().text())
+                .put("Key", notification.bucket() + "/" + key)
+                .toString();
+    }
+
+    /** Returns the line for a listener. As in MinIO, its key is not encoded. */
+    public static String line(ObjectNotification notification, String region) {
+        return records(notification, region, notification.key()) + "\n";
+    }
+
+    private static ObjectNode records(ObjectNotification notification, String region, String key) {
         ObjectNode message = JsonNodeFactory.instance.objectNode();
         ObjectNode event = message.putArray("Records").addObject();
         event.put("eventVersion", VERSION)
@@ -67,7 +84,7 @@ public final class NotificationFormatter {
                 .put("arn", "arn:aws:s3:::" + notification.bucket());
         bucket.putObject("ownerIdentity").put("principalId", notification.owner());
         ObjectNode object = s3.putObject("object");
-        object.put("key", encoded(notification.key()));
+        object.put("key", key);
         if (notification.sizeBytes() != null) {
             object.put("size", notification.sizeBytes());
         }
@@ -99,7 +116,27 @@ public final class NotificationFormatter {
                     .put("size", annotation.sizeBytes())
                     .put("eTag", annotation.etag());
         }
-        return message.toString();
+        Map<String, String> metadata = notification.minioMetadata();
+        if (metadata != null) {
+            event.put("eventVersion", "2.0")
+                    .put("eventSource", "minio:s3")
+                    .put(
+                            "eventName",
+                            NotificationParser.EVENT_PREFIX + notification.event().text());
+            event.withObjectProperty("requestParameters")
+                    .put("principalId", origin.principal())
+                    .put("region", region);
+            event.putObject("source")
+                    .put("host", origin.sourceAddress())
+                    .put("port", "")
+                    .put("userAgent", "");
+            metadata.forEach(
+                    (name, value) -> object.withObjectProperty("userMetadata").put(name, value));
+            if (metadata.containsKey("content-type")) {
+                object.put("contentType", metadata.get("content-type"));
+            }
+        }
+        return message;
     }
 
     /** Returns a test message. Its empty list of records suits receivers that expect one. */

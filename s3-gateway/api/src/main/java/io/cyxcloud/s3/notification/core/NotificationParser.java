@@ -3,6 +3,7 @@ package io.cyxcloud.s3.notification.core;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.NotificationRule;
+import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parses a NotificationConfiguration. A target is identified by a topic or queue ARN whose last
  * component is the name that the operator configured. The ARN's partition, region and account are
- * ignored.
+ * ignored. MinIO's ARNs have the name before the last component.
  */
 public final class NotificationParser {
     static final String EVENT_PREFIX = "s3:";
     private static final int ID_LENGTH_MAX = 255;
     private static final int FILTER_LENGTH_MAX = 1_024;
-    private static final Pattern ARN = Pattern.compile("arn:[^:]+:(sns|sqs):[^:]*:[^:]*:([^:]+)");
+    private static final Pattern ARN = Pattern.compile("arn:[^:]+:(sns|sqs):[^:]*:[^:]*:[^:]+");
 
     private final Predicate<String> targets;
     private final Supplier<UUID> ids;
@@ -87,12 +88,58 @@ public final class NotificationParser {
         }
         XmlElement filter = configuration.child("Filter");
         XmlElement names = filter == null ? null : filter.child("S3Key");
-        return new NotificationRule(
-                id(configuration.childText("Id")),
-                arn(configuration.childText(element), service),
-                events,
-                filter(names, "prefix"),
-                filter(names, "suffix"));
+        var rule =
+                new NotificationRule(
+                        id(configuration.childText("Id")),
+                        arn(configuration.childText(element), service),
+                        events,
+                        filter(names, "prefix"),
+                        filter(names, "suffix"));
+        if (!targets.test(rule.target())) {
+            throw S3Error.INVALID_ARGUMENT
+                    .failure("Unable to validate the following destination configurations")
+                    .with("ArgumentName", rule.arn())
+                    .with("ArgumentValue", "The destination does not exist");
+        }
+        return checkEvents(rule, EventType::isOfBucket);
+    }
+
+    /**
+     * Parses the filters of a request that listens.
+     *
+     * @throws S3Exception InvalidArgument
+     */
+    public static NotificationRule listenerRule(Query query) {
+        List<EventType> events =
+                query.parameters().stream()
+                        .filter(parameter -> parameter.name().equals("events"))
+                        .map(parameter -> event(parameter.value()))
+                        .distinct()
+                        .toList();
+        return checkEvents(
+                new NotificationRule(
+                        "Config",
+                        "arn:minio:sqs::listener:webhook",
+                        events,
+                        query.first("prefix"),
+                        query.first("suffix")),
+                event ->
+                        EventType.MULTIPART_UPLOAD.covers(event)
+                                || EventType.OBJECT_ANNOTATION.covers(event));
+    }
+
+    /** MinIO's clients add reads to their events by default. A rule only for reads is rejected. */
+    private static NotificationRule checkEvents(
+            NotificationRule rule, Predicate<EventType> isUnsupported) {
+        boolean mayNameReads =
+                rule.isMinio()
+                        && !rule.events().stream().allMatch(EventType.OBJECT_ACCESSED::equals);
+        for (EventType event : rule.events()) {
+            if (event == EventType.OBJECT_ACCESSED ? !mayNameReads : isUnsupported.test(event)) {
+                throw unsupported(EVENT_PREFIX + event.text());
+            }
+        }
+        return rule;
     }
 
     private String id(@Nullable String given) {
@@ -117,23 +164,18 @@ public final class NotificationParser {
                     .failure("The ARN could not be parsed")
                     .withArgument(service.equals("sns") ? "Topic" : "Queue", given);
         }
-        if (!targets.test(arn.group(2))) {
-            throw S3Error.INVALID_ARGUMENT
-                    .failure("Unable to validate the following destination configurations")
-                    .with("ArgumentName", given)
-                    .with("ArgumentValue", "The destination does not exist");
-        }
         return given;
     }
 
     private static EventType event(String text) {
         String name = text.startsWith(EVENT_PREFIX) ? text.substring(EVENT_PREFIX.length()) : "";
-        return EventType.of(name)
-                .orElseThrow(() ->
-                        S3Error.INVALID_ARGUMENT
-                                .failure("The event is not supported for notifications")
-                                .with("ArgumentName", "Event")
-                                .with("ArgumentValue", text));
+        return EventType.of(name).orElseThrow(() -> unsupported(text));
+    }
+
+    private static S3Exception unsupported(String event) {
+        return S3Error.INVALID_ARGUMENT
+                .failure("The event is not supported for notifications")
+                .withArgument("Event", event);
     }
 
     /** Returns the value of the named filter rule, or null if there is none. */
@@ -179,7 +221,22 @@ public final class NotificationParser {
                         .failure("Same ID used for multiple configurations. IDs must be unique")
                         .withArgument("Id", rule.id());
             }
-            if (other.overlaps(rule)) {
+            if (rule.isMinio()
+                    && rule.equals(
+                            new NotificationRule(
+                                    rule.id(),
+                                    other.arn(),
+                                    other.events(),
+                                    other.prefix(),
+                                    other.suffix()))) {
+                // "mc event add --ignore-existing" recognizes a duplicate by this text.
+                throw S3Error.INVALID_ARGUMENT
+                        .failure(
+                                "An object key name filtering rule defined with overlapping prefixes, overlapping suffixes, or"
+                                        + " overlapping combinations of prefixes and suffixes for the same event types.")
+                        .with("ArgumentName", "Event");
+            }
+            if (!rule.isMinio() && !other.isMinio() && other.overlaps(rule)) {
                 throw S3Error.INVALID_ARGUMENT
                         .failure(
                                 "Configurations overlap. Configurations on the same bucket cannot share a"

@@ -53,7 +53,7 @@ public record ApiRequest(ApiOperation api, Operation operation, RequestHead head
                 query.add(parameter);
             } else if (isHeader(api, header)) {
                 putOnce(queryHeaders, header, headerValue(header, parameter.value()));
-            } else if (!api.route().isRead() || S3Api.changesRead(parameter.name())) {
+            } else if (!api.route().isRead() || S3Api.changesRead(api, parameter.name())) {
                 throw Member.notImplemented(name, "is not implemented for " + api.name() + ".");
             }
         }

@@ -266,12 +266,28 @@ final class BucketApi {
                                     "accelerate",
                                     Operation.PUT_BUCKET_SETTING,
                                     WRITE.document("AccelerateConfiguration(Status)"))
-                            .remarks("`Suspended`; `Enabled` is `NotImplemented`"));
+                            .remarks("`Suspended`; `Enabled` is `NotImplemented`"),
+                    listen(
+                            "ListenBucketNotification",
+                            "/b",
+                            Operation.LISTEN_BUCKET_NOTIFICATION,
+                            OWNER),
+                    listen("ListenNotification", "/", Operation.LISTEN_NOTIFICATION, Members.NONE));
 
     private BucketApi() {}
 
     private static ApiOperation get(String name, String query, Operation handler) {
         return implemented(name, "GET /b?" + query, handler, OWNER);
+    }
+
+    private static ApiOperation listen(
+            String name, String path, Operation handler, Members members) {
+        return implemented(
+                        name,
+                        "GET " + path + "?events={event}",
+                        handler,
+                        members.implemented("?events* ?prefix ?suffix ?ping"))
+                .remarks("MinIO's [extension](../operations/notifications.md#listen)");
     }
 
     private static ApiOperation put(String name, String query, Operation handler, Members members) {

@@ -135,8 +135,9 @@ public final class S3Api {
     }
 
     /** Returns whether a read that ignored this query parameter would return the wrong data. */
-    static boolean changesRead(String parameter) {
+    static boolean changesRead(ApiOperation api, String parameter) {
         return SUBRESOURCES.contains(parameter)
+                || (parameter.equals("events") && !api.route().path().equals("/b/k"))
                 || parameter.equals("asOf")
                 || parameter.equals("x-cyx-as-of");
     }

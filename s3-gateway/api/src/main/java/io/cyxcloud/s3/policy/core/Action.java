@@ -67,6 +67,9 @@ public enum Action {
     GET_OBJECT_VERSION_TORRENT("GetObjectVersionTorrent", true),
     GET_REPLICATION_CONFIGURATION("GetReplicationConfiguration", false),
     INITIATE_REPLICATION("InitiateReplication", true),
+    /** One of MinIO's actions, like the next. */
+    LISTEN_BUCKET_NOTIFICATION("ListenBucketNotification", false),
+    LISTEN_NOTIFICATION("ListenNotification", false),
     LIST_ALL_MY_BUCKETS("ListAllMyBuckets", false),
     LIST_BUCKET("ListBucket", false),
     LIST_BUCKET_MULTIPART_UPLOADS("ListBucketMultipartUploads", false),

@@ -36,6 +36,8 @@ public enum Operation {
     GET_BUCKET_POLICY_STATUS,
     /** Serves GET and PUT. */
     BUCKET_NOTIFICATION,
+    LISTEN_BUCKET_NOTIFICATION,
+    LISTEN_NOTIFICATION,
     /** Serves GET and PUT. */
     BUCKET_LOGGING,
     /** Serves GET, PUT and DELETE. */

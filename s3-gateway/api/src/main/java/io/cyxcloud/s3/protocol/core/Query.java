@@ -70,10 +70,19 @@ public record Query(List<Parameter> parameters) {
 
     /** Returns SigV4's canonical query string for the parameters that the predicate accepts. */
     public String canonical(Predicate<String> nameKept) {
+        return canonical(nameKept, true);
+    }
+
+    /**
+     * Like {@link #canonical(Predicate)}, but can leave the values of one name in the order sent.
+     */
+    public String canonical(Predicate<String> nameKept, boolean sortsValues) {
         return parameters.stream()
                 .filter(p -> nameKept.test(p.name()))
                 .map(p -> new Parameter(UriCodec.encode(p.name()), UriCodec.encode(p.value())))
-                .sorted(Comparator.comparing(Parameter::name).thenComparing(Parameter::value))
+                .sorted(
+                        Comparator.comparing(Parameter::name)
+                                .thenComparing(p -> sortsValues ? p.value() : ""))
                 .map(p -> p.name() + "=" + p.value())
                 .collect(Collectors.joining("&"));
     }

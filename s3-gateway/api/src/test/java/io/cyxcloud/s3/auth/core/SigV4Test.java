@@ -64,6 +64,38 @@ class SigV4Test {
         return SIGV4.verify(RequestHead.of(method, target, Headers.of(headers)), KEYS, nowMs);
     }
 
+    @Test
+    void repeatedParametersMayBeSignedSortedOrAsSent() {
+        var scope = new SigningScope("20130524", "us-east-1", "s3");
+        SigningKey key = scope.key(KEYS.find(ACCESS_KEY).orElseThrow().secretKey());
+        String names = "host;x-amz-content-sha256;x-amz-date";
+        for (String query : List.of("a=&e=1&e=2", "a=&e=2&e=1")) {
+            String canonical =
+                    String.join(
+                            "\n",
+                            "GET",
+                            "/",
+                            query,
+                            "host:" + HOST,
+                            "x-amz-content-sha256:" + PayloadMode.UNSIGNED,
+                            "x-amz-date:" + DATE,
+                            "",
+                            names,
+                            PayloadMode.UNSIGNED);
+            var headers =
+                    signed(
+                            names,
+                            key.sign(CanonicalRequest.stringToSign(canonical, DATE, scope)),
+                            "Host",
+                            HOST,
+                            "x-amz-content-sha256",
+                            PayloadMode.UNSIGNED);
+            verify("GET", "/?e=2&e=1&a=", headers, NOW);
+            assertThatThrownBy(() -> verify("GET", "/?e=2&e=3&a=", headers, NOW))
+                    .hasMessageContaining("signature");
+        }
+    }
+
     private static Map<String, String> getObject(String signature) {
         return signed(
                 "host;range;x-amz-content-sha256;x-amz-date",

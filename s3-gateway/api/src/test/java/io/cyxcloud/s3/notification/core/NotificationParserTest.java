@@ -11,6 +11,7 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,59 @@ class NotificationParserTest {
         assertThat(rules).extracting(NotificationRule::target).containsOnly("hook");
         String written = NotificationFormatter.document(rules);
         assertThat(PARSER.parse(written.getBytes(StandardCharsets.UTF_8))).isEqualTo(rules);
+    }
+
+    @Test
+    void minioRulesMayOverlapAndNameReadsBesideOtherEvents() {
+        String reads =
+                "<QueueConfiguration><Queue>arn:minio:sqs::hook:webhook</Queue><Event>s3:ObjectAccessed:*</Event></QueueConfiguration>";
+        String both = reads.replace("<Event>", "<Event>s3:ObjectCreated:*</Event><Event>");
+        String second = both.replace("<Queue>", "<Id>2</Id><Queue>");
+        assertThat(
+                        NotificationFormatter.document(
+                                parse(
+                                        both
+                                                + second.replace(
+                                                        "</Id>", "</Id>" + filter("prefix", "a")))))
+                .contains("arn:minio:sqs::hook:webhook", "s3:ObjectAccessed:*", "<Name>prefix<");
+        assertRejected(both + second, "InvalidArgument", "overlapping");
+        assertRejected(reads, "InvalidArgument", "not supported");
+        assertRejected(
+                both.replace("minio:sqs::hook:webhook", "aws:sqs:::hook"),
+                "InvalidArgument",
+                "not supported");
+        assertRejected(both.replace(":hook:", ":other:"), "InvalidArgument", "destination");
+    }
+
+    @Test
+    void minioMessagesHaveMoreFields() {
+        var notification =
+                new ObjectNotification(
+                        "hook",
+                        "1",
+                        EventType.OBJECT_CREATED_PUT,
+                        "b",
+                        "me",
+                        "x/y z",
+                        null,
+                        1L,
+                        "e",
+                        0,
+                        0,
+                        null,
+                        null,
+                        null,
+                        null,
+                        RequestOrigin.UNKNOWN,
+                        ObjectNotification.minioMetadata(
+                                Map.of("content-type", "a/b"), Map.of("my-name", "v")));
+        assertThat(NotificationFormatter.message(notification, "r").replace('"', '\''))
+                .contains(
+                        "'EventName':'s3:ObjectCreated:Put'",
+                        "'Key':'b/x/y z'",
+                        "'key':'x%2Fy+z'",
+                        "'contentType':'a/b'",
+                        "'X-Amz-Meta-My-Name':'v'");
     }
 
     @Test
@@ -146,7 +200,8 @@ class NotificationParserTest {
                         null,
                         "GLACIER",
                         null,
-                        RequestOrigin.UNKNOWN);
+                        RequestOrigin.UNKNOWN,
+                        null);
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .contains("\"eventName\":\"LifecycleTransition\"")
                 .contains("{\"transitionEventData\":{\"destinationStorageClass\":\"GLACIER\"}}");
@@ -171,7 +226,8 @@ class NotificationParserTest {
                         null,
                         null,
                         new NotifiedAnnotation("n", 5, "e"),
-                        RequestOrigin.UNKNOWN);
+                        RequestOrigin.UNKNOWN,
+                        null);
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .contains("\"eventName\":\"ObjectAnnotation:Put\"")
                 .contains("\"objectAnnotation\":[{\"name\":\"n\",\"size\":5,\"eTag\":\"e\"}]");
@@ -196,7 +252,8 @@ class NotificationParserTest {
                         null,
                         null,
                         null,
-                        new RequestOrigin("b", "alice", "192.0.2.1", "17"));
+                        new RequestOrigin("b", "alice", "192.0.2.1", "17"),
+                        null);
         assertThat(NotificationFormatter.message(notification, "us-east-1"))
                 .isEqualTo(
                         """

@@ -26,7 +26,7 @@ record MinioActions(List<String> patterns, List<String> excluded) {
     /** MinIO's actions for which there is no operation here. */
     static final List<String> WITHOUT_OPERATION =
             names(
-                    "ForceDeleteBucket ListenBucketNotification ListenNotification PutObjectFanOut"
+                    "ForceDeleteBucket PutObjectFanOut"
                             + " ReplicateDelete ReplicateObject ResetBucketReplicationState");
 
     static MinioActions of(JsonNode statement) {
@@ -93,6 +93,8 @@ record MinioActions(List<String> patterns, List<String> excluded) {
                     GET_OBJECT_RETENTION,
                     GET_OBJECT_TAGGING,
                     GET_REPLICATION_CONFIGURATION,
+                    LISTEN_BUCKET_NOTIFICATION,
+                    LISTEN_NOTIFICATION,
                     LIST_ALL_MY_BUCKETS,
                     LIST_BUCKET,
                     LIST_BUCKET_MULTIPART_UPLOADS,
