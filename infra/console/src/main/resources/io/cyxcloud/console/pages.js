@@ -13,7 +13,13 @@ export const SECTIONS = [
     pages: [
       {path: 'buckets', module: 'buckets/list.js', name: 'buckets', tab: 'Buckets'},
       {path: 'jobs', module: 'history/jobs.js', name: 'jobs', tab: 'Jobs', needs: 'listJobs'},
-{path: 'targets', module: 'buckets/targets.js', name: 'targets', tab: 'Notification targets', needs: 'listNotificationTargets'},
+      {
+        path: 'targets',
+        module: 'buckets/targets.js',
+        name: 'targets',
+        tab: 'Notification targets',
+        needs: 'listNotificationTargets',
+      },
       {path: 'bucket', module: 'buckets/settings.js', name: 'settings'},
       {path: 'objects', module: 'objects/browse.js', name: 'objects'},
       {path: 'object', module: 'objects/object.js', name: 'object'},
