@@ -86,9 +86,9 @@ class AdminRoutesTest {
                 if (AdminActions.ON_ALL_ACCOUNTS.contains(endpoint.action())) {
                     assertThat(call(console, endpoint, allowed)).as(endpoint.id()).isEqualTo(403);
                     if (endpoint.method() == Endpoint.Method.POST) {
-assertThat(console.audited.removeLast()).contains(endpoint.id());
-}
-String all = AdminActions.ACCESS_ALL_ACCOUNTS;
+                        assertThat(console.audited.removeLast()).contains(endpoint.id());
+                    }
+                    String all = AdminActions.ACCESS_ALL_ACCOUNTS;
                     console.keys.add("allowed", allow, FakeKeys.statement("Allow", all, "*"));
                 }
                 // A request may reject the sample values.
