@@ -526,7 +526,8 @@ class ArchiveIT {
                 null,
                 null,
                 null,
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
     }
 
     static Heartbeat heartbeat() {

@@ -18,6 +18,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.migration.ReadThroughSources;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
 import io.cyxcloud.machine.log.BrokerDiskGate;
 import io.cyxcloud.placement.api.Metadata;
@@ -52,6 +53,7 @@ import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.logging.AccessLog;
 import io.cyxcloud.s3.logging.LogDelivery;
+import io.cyxcloud.s3.notification.KafkaChangeFeed;
 import io.cyxcloud.s3.protocol.core.Addressing;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
@@ -240,6 +242,7 @@ final class GatewayRole {
                                                                 ConsoleSection.localGateway(
                                                                         config, port.get()))))));
         port.set(listening.port());
+        listening.listeners().readFrom(() -> new KafkaChangeFeed(context.kafka()));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
         return new Listening(listening, gate);
@@ -439,7 +442,7 @@ final class GatewayRole {
                         config.gateway().trustedProxies(), config.gateway().proxyHeaders()),
                 config.gateway().customerKeysInClear(),
                 config.metadata().lifecycleDay().toMillis(),
-                NotificationsRole.targets(config.notifications()).keySet(),
+                ConfiguredTargets.of(config).keySet(),
                 config.gateway().bucketsPerUserMax());
     }
 

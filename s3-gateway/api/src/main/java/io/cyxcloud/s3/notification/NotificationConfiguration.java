@@ -8,6 +8,7 @@ import io.cyxcloud.placement.client.NotificationDocument;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import io.cyxcloud.s3.notification.core.NotificationParser;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.OperationHandler;
@@ -33,7 +34,7 @@ public final class NotificationConfiguration implements OperationHandler {
     private static Reply put(S3Call call, BucketRow bucket) throws IOException {
         Backend backend = call.backend();
         List<NotificationRule> rules =
-                new NotificationParser(backend.notificationTargets(), backend.ids())
+                new NotificationParser(name -> hasTarget(backend, name), backend.ids())
                         .parse(call.document(DOCUMENT_BYTES_MAX));
         // A message has what a listing shows.
         call.requireDelegable(
@@ -41,6 +42,13 @@ public final class NotificationConfiguration implements OperationHandler {
                         .map(rule -> Objects.requireNonNullElse(rule.prefix(), ""))
                         .map(RequiredPermission::forListing)
                         .toList());
+        // MinIO's messages also have the object's metadata.
+        rules.stream()
+                .filter(NotificationRule::isMinio)
+                .map(rule -> Objects.requireNonNullElse(rule.prefix(), ""))
+                .forEach(prefix ->
+                        call.requireDelegable(
+                                RequiredPermission.onEveryKey(prefix, Action.GET_OBJECT)));
         BucketSettingHandler.set(
                 call,
                 bucket,
@@ -50,6 +58,11 @@ public final class NotificationConfiguration implements OperationHandler {
                         : NotificationDocument.of(
                                 new BucketNotifications(bucket.name(), bucket.owner(), rules)));
         return Reply.empty(200);
+    }
+
+    private static boolean hasTarget(Backend backend, String name) {
+        return backend.notificationTargets().contains(name)
+                || backend.metadata().job(TargetAddress.ROW_PREFIX + name).isPresent();
     }
 
     private static Reply get(S3Call call) {

@@ -38,7 +38,8 @@ class NotificationDelivererTest {
                 null,
                 null,
                 null,
-                RequestOrigin.UNKNOWN);
+                RequestOrigin.UNKNOWN,
+                null);
     }
 
     /** Every third request fails. Nothing is lost, and each key's notifications stay in order. */
@@ -69,7 +70,7 @@ class NotificationDelivererTest {
             batch.add(notification("a", i));
             batch.add(notification("b", i));
         }
-        try (WebhookTarget webhook = new WebhookTarget(uri);
+        try (WebhookTarget webhook = new WebhookTarget(new TargetAddress.Webhook(uri, ""));
                 RestartBackoff backoff = new RestartBackoff("test");
                 NotificationDeliverer deliveries =
                         new NotificationDeliverer(webhook, "us-east-1", backoff)) {
@@ -90,9 +91,11 @@ class NotificationDelivererTest {
 
     @Test
     void parsesWebhookAndTopicAddresses() {
-        assertThat(TargetAddress.parse("https://h/x?y=z"))
-                .isEqualTo(new TargetAddress.Webhook(URI.create("https://h/x?y=z")));
-        assertThat(TargetAddress.parse("kafka:uploads"))
+        assertThat(TargetAddress.parse("a", "http://u:p@h", ""))
+                .isEqualTo(new TargetAddress.Webhook(URI.create("http://u:p@h"), "Basic dTpw"));
+        assertThat(TargetAddress.parse("a", "https://h/x?y=z", ""))
+                .isEqualTo(new TargetAddress.Webhook(URI.create("https://h/x?y=z"), ""));
+        assertThat(TargetAddress.parse("a", "kafka:uploads", ""))
                 .isEqualTo(new TargetAddress.KafkaTopic("uploads"));
     }
 
@@ -106,6 +109,6 @@ class NotificationDelivererTest {
                 "x"
             })
     void rejectsInvalidOrReservedAddresses(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse(text));
+        assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse("a", text, ""));
     }
 }
