@@ -55,6 +55,14 @@ public final class IdentityLimits {
 
     private IdentityLimits() {}
 
+    /** Returns why a secret is invalid. Credentials files cannot hold all other characters. */
+    public static Optional<String> secretProblem(String secret) {
+        return secret.matches("[!-~]{8,128}")
+                ? Optional.empty()
+                : Optional.of(
+                        "a secret must have 8 to 128 printable ASCII characters, without spaces");
+    }
+
     /** Returns why an access key id is invalid, or empty if it is valid. */
     public static Optional<String> accessKeyProblem(String accessKey) {
         return ACCESS_KEY.matcher(accessKey).matches()

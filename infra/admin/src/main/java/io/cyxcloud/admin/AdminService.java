@@ -82,7 +82,11 @@ public final class AdminService {
      * Returns a client that runs the API in this process, with the certificate in a configuration.
      */
     public static AdminClient local(CyxConfig config) {
-        AdminCluster cluster = AdminCluster.local(config);
+        return local(AdminCluster.local(config));
+    }
+
+    /** Returns such a client for a view of the cluster, and closes the view with it. */
+    public static AdminClient local(AdminCluster cluster) {
         AdminService service = of(cluster);
         return new AdminClient() {
             @Override

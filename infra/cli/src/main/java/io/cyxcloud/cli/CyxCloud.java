@@ -30,6 +30,7 @@ import io.cyxcloud.cli.roles.DevCommand;
 import io.cyxcloud.cli.roles.ProjectionCommand;
 import io.cyxcloud.cli.roles.RoleCommand;
 import io.cyxcloud.cli.roles.ServerCommand;
+import io.cyxcloud.cli.setup.ApplyCommand;
 import io.cyxcloud.cli.setup.ConfigCommand;
 import io.cyxcloud.cli.setup.InitCommand;
 import io.cyxcloud.cli.setup.KeysCommand;
@@ -105,6 +106,7 @@ public final class CyxCloud {
                     SalvageCommand.class,
                     BucketsCommand.class,
                     InitCommand.class,
+                    ApplyCommand.class,
                     ObjectsCommand.class,
                     TrimHistoryCommand.class,
                     PurgesCommand.class,

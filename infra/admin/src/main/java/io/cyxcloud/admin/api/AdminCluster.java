@@ -40,9 +40,9 @@ public final class AdminCluster implements AutoCloseable {
         private @Nullable Object value;
     }
 
-    private AdminCluster(CyxConfig config, @Nullable ProcessContext running) {
+    private AdminCluster(CyxConfig config, @Nullable ProcessContext running, boolean serving) {
         this.config = config;
-        this.serving = running != null;
+        this.serving = serving;
         this.context =
                 running != null
                         ? () -> running
@@ -54,12 +54,17 @@ public final class AdminCluster implements AutoCloseable {
 
     /** Returns the view of a console or a worker, which shares its process's connections. */
     public static AdminCluster serving(CyxConfig config, ProcessContext context) {
-        return new AdminCluster(config, context);
+        return new AdminCluster(config, context, true);
     }
 
     /** Returns the view of a command with an operator's certificate. It connects to nothing yet. */
     public static AdminCluster local(CyxConfig config) {
-        return new AdminCluster(config, null);
+        return new AdminCluster(config, null, false);
+    }
+
+    /** Returns an operator's view that shares its process's connections. */
+    public static AdminCluster local(CyxConfig config, ProcessContext context) {
+        return new AdminCluster(config, context, false);
     }
 
     public CyxConfig config() {

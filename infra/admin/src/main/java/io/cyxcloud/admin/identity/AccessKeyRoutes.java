@@ -4,6 +4,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
@@ -13,22 +14,24 @@ import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
+import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.pki.RootCredentials;
+import io.cyxcloud.s3.auth.core.AccessKeys;
 import io.cyxcloud.s3.auth.core.Credential;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
+import io.cyxcloud.s3.protocol.core.Hashes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Implements the endpoints for access keys. */
 record AccessKeyRoutes(Identities identities) {
-    /** Admits the secrets of MinIO and AWS. Credentials files cannot hold all other characters. */
-    private static final Pattern SECRET = Pattern.compile("[!-~]{8,128}");
-
     /** The end of the year 9999. Clients cannot show later times. */
     private static final long EXPIRES_MS_MAX = 253_402_300_799_999L;
 
@@ -46,6 +49,10 @@ record AccessKeyRoutes(Identities identities) {
                         UserApi.GET_KEY_POLICY,
                         key -> userArn(key.accessKey()),
                         (_, key) -> policy(key.accessKey())),
+                new Route<>(
+                        UserApi.COMPARE_KEY,
+                        key -> userArn(key.accessKey()),
+                        (_, key) -> compare(key)),
                 new Route<>(UserApi.UPDATE_KEY, key -> userArn(key.accessKey()), this::update),
                 new Route<>(UserApi.DELETE_KEY, key -> userArn(key.accessKey()), this::delete),
                 Route.of(
@@ -134,13 +141,11 @@ record AccessKeyRoutes(Identities identities) {
         if (accessKey == null || secret == null) {
             throw AdminException.invalid("give both the access key and its secret, or neither");
         }
-        Optional<String> problem = IdentityLimits.accessKeyProblem(accessKey);
+        Optional<String> problem =
+                IdentityLimits.accessKeyProblem(accessKey)
+                        .or(() -> IdentityLimits.secretProblem(secret));
         if (problem.isPresent()) {
             throw AdminException.invalid(problem.get());
-        }
-        if (!SECRET.matcher(secret).matches()) {
-            throw AdminException.invalid(
-                    "a secret must have 8 to 128 printable ASCII characters, without spaces");
         }
         if (accessKey.equals(
                 RootCredentials.read(identities.cluster().config().gateway().credentials())
@@ -181,11 +186,34 @@ record AccessKeyRoutes(Identities identities) {
     }
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */
+    private Optional<AccessKeys.StoredKey> stored(String accessKey)
+            throws IOException, InterruptedException {
+        return IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
+                .filter(key -> key.accessKey().equals(accessKey))
+                .findFirst();
+    }
+
+    private UserApi.KeyMatch compare(UserApi.KeyDigest given)
+            throws IOException, InterruptedException {
+        ProcessContext context = identities.cluster().context();
+        FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY);
+        SecretCipher secrets =
+                new SecretCipher(KeySection.openExisting(identities.cluster().config().ingest()));
+        String name = given.accessKey();
+        return new UserApi.KeyMatch(
+                stored(name)
+                        .map(key ->
+                                UserApi.KeyDigest.of(
+                                        name,
+                                        secrets.decrypt(name, key.secret()),
+                                        key.limits().policy()))
+                        .filter(own -> Hashes.constantTimeEquals(own.digest(), given.digest()))
+                        .isPresent());
+    }
+
     private UserApi.KeyPolicy policy(String accessKey) throws IOException, InterruptedException {
         String policy =
-                IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
-                        .filter(key -> key.accessKey().equals(accessKey))
-                        .findFirst()
+                stored(accessKey)
                         .orElseThrow(() ->
                                 AdminException.notFound("there is no access key " + accessKey))
                         .limits()

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Example policies for the editor. Pure. */
-final class PolicyTemplates {
+public final class PolicyTemplates {
     private PolicyTemplates() {}
 
     static PolicyApi.TemplateList of(PolicyApi.TemplateQuery query) {
@@ -17,12 +17,17 @@ final class PolicyTemplates {
                 query.bucketPolicy() ? forBucket(bucket) : forIdentity(bucket));
     }
 
+    /** Returns the bucket policy that lets everyone download objects, but not list them. */
+    public static PolicyApi.PolicyTemplate publicDownloads(String bucket) {
+        return template(
+                "Public downloads",
+                bucket,
+                "{'Effect':'Allow','Principal':'*','Action':'s3:GetObject','Resource':'ARN/*'}");
+    }
+
     private static List<PolicyApi.PolicyTemplate> forBucket(String bucket) {
         return List.of(
-                template(
-                        "Public downloads",
-                        bucket,
-                        "{'Effect':'Allow','Principal':'*','Action':'s3:GetObject','Resource':'ARN/*'}"),
+                publicDownloads(bucket),
                 template(
                         "One user may read",
                         bucket,

@@ -1,9 +1,14 @@
 package io.cyxcloud.admin.identity;
 
+import io.cyxcloud.admin.api.AdminClient;
+import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.runtime.json.Secret;
+import io.cyxcloud.s3.protocol.core.Hashes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +62,17 @@ public final class UserApi {
 
     /** The policy of an access key; null if it has none. */
     public record KeyPolicy(@Nullable String policy) {}
+
+    /** Like a signature, it shows that the caller knows a secret, without containing it. */
+    public record KeyDigest(String accessKey, String digest) {
+        /** Takes the key's policy as compact JSON, or empty for none. */
+        public static KeyDigest of(String accessKey, String secret, String policy) {
+            byte[] key = secret.getBytes(StandardCharsets.UTF_8);
+            return new KeyDigest(accessKey, Hashes.hex(Hashes.hmacSha256(key, accessKey + policy)));
+        }
+    }
+
+    public record KeyMatch(boolean matches) {}
 
     public record KeyList(List<Key> keys) {}
 
@@ -172,6 +188,15 @@ public final class UserApi {
                             KeyPolicy.class,
                             "Return the policy of an access key.")
                     .with(Endpoint.Access.RESOURCE);
+    public static final Endpoint<KeyDigest, KeyMatch> COMPARE_KEY =
+            Endpoint.get(
+                            "compareAccessKey",
+                            "/access-keys/compare",
+                            "iam:CreateAccessKey",
+                            KeyDigest.class,
+                            KeyMatch.class,
+                            "Check a hex HMAC-SHA256 of an access key and its policy, keyed with its secret.")
+                    .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<KeyChange, Name> UPDATE_KEY =
             Endpoint.post(
                             "updateAccessKey",
@@ -273,4 +298,17 @@ public final class UserApi {
                     .with(Endpoint.Access.RESOURCE);
 
     private UserApi() {}
+
+    /** Returns a user, or null if there is none. Blocking. */
+    public static @Nullable User find(AdminClient client, String name)
+            throws IOException, InterruptedException {
+        try {
+            return client.call(GET, new Name(name));
+        } catch (AdminException e) {
+            if (e.status() == 404) {
+                return null;
+            }
+            throw e;
+        }
+    }
 }

@@ -22,7 +22,7 @@ public final class CommandGroups {
 
     private static final List<Group> GROUPS =
             List.of(
-                    new Group("Run a cluster", "server dev"),
+                    new Group("Run a cluster", "server dev apply"),
                     new Group(
                             "Buckets and objects (S3)",
                             "ls mb rb cp mv mirror rm cat stat du presign"),

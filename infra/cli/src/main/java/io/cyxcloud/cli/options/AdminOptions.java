@@ -75,6 +75,11 @@ public final class AdminOptions {
         return remote;
     }
 
+    /** Returns the selected endpoint, or else the local server's with its root key. */
+    public S3Connection gateway() {
+        return aws.connection(cluster);
+    }
+
     /** Returns the options for a local cluster. */
     public BrokerOptions cluster() {
         return cluster;

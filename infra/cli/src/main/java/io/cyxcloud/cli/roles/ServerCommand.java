@@ -96,6 +96,13 @@ public final class ServerCommand implements Callable<Integer> {
     private List<String> buckets = new ArrayList<>();
 
     @Option(
+            names = "--init",
+            paramLabel = "FILE",
+            description =
+                    "Apply this file, as 'cyxcloud apply' does, before the server is ready. Default: CYXCLOUD_MACHINE_INIT.")
+    private @Nullable String init;
+
+    @Option(
             names = "--resume",
             paramLabel = "NAME",
             description =
@@ -200,6 +207,9 @@ public final class ServerCommand implements Callable<Integer> {
         }
         if (!peers.isEmpty()) {
             loader.set("machine.peers", String.join(",", peers), "--peer");
+        }
+        if (init != null) {
+            loader.set("machine.init", init, "--init");
         }
         if (!buckets.isEmpty()) {
             loader.set("machine.buckets", String.join(",", buckets), "--bucket");

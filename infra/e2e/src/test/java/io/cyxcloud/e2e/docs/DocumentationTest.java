@@ -15,6 +15,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -110,7 +111,8 @@ class DocumentationTest {
     void configurationExamplesLoad(@TempDir Path directory) throws IOException {
         for (MarkdownPage page : pages) {
             for (CodeBlock block : page.blocks()) {
-                if (block.language().equals("yaml")) {
+                if (block.language().equals("yaml")
+                        && !block.directive("file").equals(Optional.of("setup.yaml"))) {
                     Path file = directory.resolve(page.file().getFileName() + ".yaml");
                     Files.writeString(file, block.text());
                     assertThat(new ConfigLoader().file(file).load()).isNotNull();

@@ -33,6 +33,9 @@ public record MachineConfig(
                 @Default("")
                 @Internal
                 List<String> buckets,
+        @Doc("YAML file of buckets, users and policies that a server applies before it is ready")
+                @Default("")
+                String init,
         @Doc(
                         "comma-separated HOST or HOST:PORT at which to look for machines that are not at their last known address")
                 @Default("")

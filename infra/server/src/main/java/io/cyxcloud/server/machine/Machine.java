@@ -31,6 +31,7 @@ import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -74,6 +75,7 @@ public final class Machine implements AutoCloseable {
     private final MachineOptions options;
     private final CyxConfig config;
     private final MachineFiles files;
+    private final Optional<StartupSetup> setup;
     private final MachinePlan plan;
     private final int consolePort;
     private final Consumer<String> report;
@@ -101,7 +103,7 @@ public final class Machine implements AutoCloseable {
             MachineOptions options, Consumer<String> report, Consumer<String> onFailure)
             throws IOException {
         CyxConfig config = options.settings().load();
-        StartupBuckets.requireValid(config.machine().buckets());
+        Optional<StartupSetup> setup = StartupSetup.read(config.machine(), options.environment());
         var _ = ServerEnvironment.rootCredentials(options.environment());
         if (!options.resume().isEmpty()) {
             var _ = new Resume(options.resume()); // it may have taken a directory as its value
@@ -113,7 +115,7 @@ public final class Machine implements AutoCloseable {
         }
         MachineFiles files = MachineFiles.open(options, config);
         try {
-            return new Machine(options, config, files, report, onFailure);
+            return new Machine(options, config, files, setup, report, onFailure);
         } catch (RuntimeException e) {
             files.close();
             throw e;
@@ -124,11 +126,13 @@ public final class Machine implements AutoCloseable {
             MachineOptions options,
             CyxConfig config,
             MachineFiles files,
+            Optional<StartupSetup> setup,
             Consumer<String> report,
             Consumer<String> onFailure) {
         this.options = options;
         this.config = config;
         this.files = parts.add(files);
+        this.setup = setup;
         this.report = report;
         this.onFailure = onFailure;
         this.departure = new Departure(files, onFailure);
@@ -177,6 +181,7 @@ public final class Machine implements AutoCloseable {
         warnings = monitor.healthChecks()::warnings;
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
+        setup.ifPresent(_ -> monitor.healthChecks().expect(HealthChecks.SETUP));
         announce();
         files.disks().watch(this::onRound, replicas::use);
         startup.await(replicas::pending);
@@ -216,6 +221,9 @@ public final class Machine implements AutoCloseable {
         ClusterView cluster = connected.cluster();
         probes.setWriteShare(() -> started.writeShare(cluster));
         started.awaitWritable(CONSOLE_DELAY_MAX);
+        if (setup.isPresent()) {
+            setup.get().apply(plan.shared().load(), connected, files.isFounded(), report);
+        }
         isStarted = true;
     }
 

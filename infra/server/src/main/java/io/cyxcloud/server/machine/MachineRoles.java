@@ -326,8 +326,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                                     isNodeRunning(disk)
                                             ? "metadata has not registered disk " + disk + " yet"
                                             : "disk " + disk + " is not in service yet")
-                            .or(this::lostNodeInUse)
-                            .or(() -> StartupBuckets.create(config, context.metadata(config)));
+                            .or(this::lostNodeInUse);
             gatewayPending = pending;
             return pending;
         });

@@ -284,6 +284,7 @@ final class GatewayRole {
                     () ->
                             health.problemNow(HealthChecks.NETWORK)
                                             .or(() -> health.problemNow(HealthChecks.REJOIN))
+                                            .or(() -> health.problemNow(HealthChecks.SETUP))
                                             .isPresent()
                                     ? CompletableFuture.completedFuture(false)
                                     : health.check(RoleKind.GATEWAY.command())

@@ -9,7 +9,6 @@ import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
-import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.migration.CanonicalSettings;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
@@ -112,13 +111,9 @@ public final class IdentityImport {
             change(
                     PolicyApi.CREATE,
                     new PolicyApi.NewPolicy(name, "Imported from MinIO", document));
-        } else if (!canonical(document).equals(canonical(String.valueOf(existing.document())))) {
+        } else if (!CanonicalSettings.isSamePolicy(document, existing.document())) {
             throw AdminException.conflict("a different policy has this name");
         }
-    }
-
-    private static String canonical(String document) throws IOException {
-        return CanonicalSettings.of(Json.MAPPER.readTree(document));
     }
 
     private void importGroup(String name, List<String> policies, UserApi.@Nullable Group existing)
@@ -150,7 +145,7 @@ public final class IdentityImport {
         for (String document : account.inline().values()) {
             validate(document);
         }
-        UserApi.User existing = findUser(name);
+        UserApi.User existing = UserApi.find(client, name);
         if (existing == null) {
             change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX, false));
         } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
@@ -224,17 +219,6 @@ public final class IdentityImport {
 
     private void note(String kind, String name, String text) {
         report.accept(new MigrationFinding(MigrationFinding.Level.NOTE, kind, name, text));
-    }
-
-    private UserApi.@Nullable User findUser(String name) throws IOException, InterruptedException {
-        try {
-            return client.call(UserApi.GET, new UserApi.Name(name));
-        } catch (AdminException e) {
-            if (e.status() == 404) {
-                return null;
-            }
-            throw e;
-        }
     }
 
     private static void validate(String document) {

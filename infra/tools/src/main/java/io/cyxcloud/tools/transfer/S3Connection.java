@@ -44,7 +44,10 @@ public record S3Connection(
                 service);
     }
 
-    RawS3Client open(Duration silenceMax) {
+    /**
+     * Opens a client whose requests fail after a time without traffic. The caller must close it.
+     */
+    public RawS3Client open(Duration silenceMax) {
         return RawS3Client.of(
                 new RawS3Client.Route(endpoint, () -> signer("s3"), trust, proxy(), silenceMax));
     }

@@ -12,6 +12,7 @@ import io.cyxcloud.s3.protocol.core.HttpDate;
 import io.cyxcloud.s3.protocol.core.Preconditions;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.S3Call;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -78,6 +79,18 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
     /** Returns Enabled, Suspended, or empty for a bucket that was never versioned. */
     public String versioning() throws IOException {
         return Objects.toString(xml(request("GET", ""), "versioning").childText("Status"), "");
+    }
+
+    /** Sets the status Enabled or Suspended, unless the bucket has it. */
+    public void setVersioning(String status) throws IOException {
+        if (!versioning().equals(status)) {
+            String document =
+                    XmlWriter.document("VersioningConfiguration").text("Status", status).finish();
+            var _ =
+                    client.call(
+                            request("PUT", "").with("versioning", ""),
+                            document.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     public boolean hasObjectLock() throws IOException {

@@ -1,15 +1,18 @@
 package io.cyxcloud.jobs.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.encryption.core.BucketEncryption;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Removes the differences of order and form with which stores return the same setting. Pure. */
 public final class CanonicalSettings {
@@ -44,7 +47,7 @@ public final class CanonicalSettings {
     }
 
     /** Returns a ServerSideEncryptionConfiguration. */
-    static byte[] document(BucketEncryption encryption) {
+    public static byte[] document(BucketEncryption encryption) {
         XmlWriter xml = XmlWriter.document("ServerSideEncryptionConfiguration").open("Rule");
         xml.open("ApplyServerSideEncryptionByDefault");
         if (encryption.byDefault() instanceof SseKms kms) {
@@ -58,6 +61,12 @@ public final class CanonicalSettings {
             xml.open("BlockedEncryptionTypes").text("EncryptionType", "SSE-C").close();
         }
         return xml.finish().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns whether two policies differ only in order and white space. */
+    public static boolean isSamePolicy(String wanted, @Nullable String found) throws IOException {
+        return found != null
+                && of(Json.MAPPER.readTree(wanted)).equals(of(Json.MAPPER.readTree(found)));
     }
 
     /** Returns a policy with sorted lists, because MinIO's order changes between requests. */

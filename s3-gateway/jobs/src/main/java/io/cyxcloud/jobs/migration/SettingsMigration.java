@@ -18,7 +18,6 @@ import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
 import io.cyxcloud.s3.lifecycle.core.LifecycleParser;
 import io.cyxcloud.s3.policy.core.BucketPolicy;
 import io.cyxcloud.s3.protocol.core.S3Exception;
-import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
@@ -73,7 +72,7 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
     /** Enables what the source's versions need. */
     void prepare() throws IOException {
         if (source.versioned()) {
-            setVersioning("Enabled");
+            target.setVersioning("Enabled");
         }
         if (source.locked() && !target.hasObjectLock()) {
             migrate("object-lock");
@@ -110,7 +109,7 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
         String versioning = source.versioning();
         if (source.versioned() && !versioning.equals(target.versioning())) {
             if (mode == RunMode.COPY) {
-                setVersioning(versioning);
+                target.setVersioning(versioning);
             } else {
                 reportMissing("versioning");
             }
@@ -337,19 +336,6 @@ record SettingsMigration(RemoteBucket source, RemoteBucket target, RunMode mode,
                     };
         } catch (S3Exception e) {
             throw new ProtocolException(e.text());
-        }
-    }
-
-    private void setVersioning(String status) throws IOException {
-        if (!target.versioning().equals(status)) {
-            var _ =
-                    target.client()
-                            .call(
-                                    target.request("PUT", "").with("versioning", ""),
-                                    XmlWriter.document("VersioningConfiguration")
-                                            .text("Status", status)
-                                            .finish()
-                                            .getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -1,0 +1,163 @@
+package io.cyxcloud.e2e.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.testkit.cluster.Commands;
+import io.cyxcloud.testkit.cluster.MachineCluster;
+import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the example and the rules of the page on setup files. */
+@ExtendWith(SharedCluster.class)
+class SetupFileIT {
+    private static final String UNCHANGED = "No changes.\n";
+
+    private final MachineCluster cluster;
+    private final TestBucketClient objects;
+    private final Path file;
+
+    SetupFileIT(MachineCluster cluster, TestBucketClient objects, @TempDir Path directory) {
+        this.cluster = cluster;
+        this.objects = objects;
+        this.file = directory.resolve("setup.yaml");
+    }
+
+    @Test
+    void threeRunsApplyTheExampleAtOnce() throws Exception {
+        String example =
+                MarkdownPage.read(MarkdownPage.ROOT.resolve("docs/operations/setup-file.md"))
+                        .blocks()
+                        .getFirst()
+                        .text()
+                        .replace("{env: THUMBNAILS_TOKEN}", "hidden-token");
+        Files.writeString(file.resolveSibling("shop.secret"), "hidden-secret\n");
+        assertThat(apply(0, example, "--dry-run"))
+                .contains("create key shop-web", "(public)", "(expires objects)")
+                .doesNotContain("hidden");
+        assertThat(objects.client().listBuckets().join().toString()).doesNotContain("shop-assets");
+
+        Stream.of(1, 2, 3).gather(Gatherers.mapConcurrent(3, _ -> run(0))).forEach(_ -> {});
+
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+        assertThat(
+                        objects.client()
+                                .getObjectLockConfiguration(b -> b.bucket("shop-invoices"))
+                                .join()
+                                .toString())
+                .contains("GOVERNANCE", "Years=1");
+        assertThat(apply(1, "buckets: {shop-invoices: {objectLock: false}}"))
+                .contains("cannot be turned off");
+        assertThat(
+                        apply(
+                                        0,
+                                        """
+                                        buckets:
+                                          shop-assets: {public: false, cors: []}
+                                          shop-uploads: {notifications: []}
+                                        users: {shop: {groups: []}}
+                                        """)
+                                .lines())
+                .containsExactly(
+                        "remove cors of bucket shop-assets",
+                        "remove policy of bucket shop-assets",
+                        "replace notification of bucket shop-uploads",
+                        "remove user shop from group shop-services",
+                        "Made 4 changes.");
+        assertThat(apply(0, example, "--dry-run")).endsWith("Would make 4 changes.\n");
+    }
+
+    @Test
+    void storedObjectsArePutAtRiskOnlyOnRequest() throws IOException {
+        objects.put("k", 1);
+        apply(
+                0,
+                "buckets: {NAME: {versioning: true, lifecycle: [{transitionDays: {GLACIER: 90}}]}}");
+        String rules = "buckets: {NAME: {lifecycle: [{tags: {a: b}, %s}]}}";
+        assertThat(apply(1, "buckets: {NAME: {versioning: false}}")).contains("--accept-loss");
+        assertThat(apply(1, rules.formatted("expireDays: 900"))).contains("--accept-loss");
+        run(0, "--accept-loss");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+        assertThat(apply(1, rules.formatted("expireNoncurrentDays: 9, keepNoncurrent: 2")))
+                .contains("--accept-loss");
+    }
+
+    @Test
+    void unknownNamesPreventEveryChange() throws IOException {
+        assertThat(
+                        apply(
+                                1,
+                                """
+                                users: {NAME: {policies: [absent], groups: [absent]}}
+                                buckets:
+                                  NAME:
+                                    encryption: {key: absent}
+                                    notifications: [{target: absent, events: ["s3:ObjectCreated:*"]}]
+                                """))
+                .contains(
+                        "no policy absent",
+                        "no group absent",
+                        "no target absent",
+                        "keys create absent")
+                .doesNotContain("create user");
+    }
+
+    @Test
+    void aKeyFollowsTheFileAndItsPoliciesBindIt() throws IOException {
+        String user =
+                "users: {NAME: {policies: [administrator, NAME], keys: [{accessKey: NAME, %s}]}}\n"
+                        + "policies: {NAME: {Statement: {Effect: Deny, Action: 's3:PutBucketTagging', Resource: '*'}}}";
+        apply(0, user.formatted("secret: first-secret"));
+        assertThat(apply(0, user.formatted("secret: second-secret"))).contains("replace key");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+        System.setProperty("aws.accessKeyId", objects.name());
+        System.setProperty("aws.secretAccessKey", "second-secret");
+        try {
+            String remote = "--endpoint=" + cluster.endpoint();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(run(0, remote)).isEqualTo(UNCHANGED));
+            assertThat(apply(1, user.formatted("secret: third-secret"), remote))
+                    .contains("use another key");
+            assertThat(apply(1, "buckets: {NAME: {tags: {a: b}}}", remote))
+                    .contains("cannot set tagging", "AccessDenied");
+        } finally {
+            System.clearProperty("aws.accessKeyId");
+            System.clearProperty("aws.secretAccessKey");
+        }
+        assertThat(
+                        apply(
+                                0,
+                                user.formatted(
+                                        "secret: second-secret, expires: '2020-01-01T00:00:00Z'")))
+                .contains("disable expired key");
+        assertThat(apply(0, user.formatted("secret: second-secret"))).isEqualTo(UNCHANGED);
+        assertThat(apply(0, user.formatted("secret: second-secret, enabled: true")))
+                .contains("enable key");
+    }
+
+    private String apply(int exitCode, String yaml, String... options) throws IOException {
+        Files.writeString(file, yaml.replace("NAME", objects.name()));
+        return run(exitCode, options);
+    }
+
+    private String run(int exitCode, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("apply", file.toString()));
+        arguments.addAll(List.of(options));
+        if (!arguments.getLast().startsWith("--endpoint")) {
+            arguments.add(cluster.option());
+        }
+        return Commands.output(exitCode, arguments.toArray(String[]::new));
+    }
+}
