@@ -201,11 +201,16 @@ final class BucketDocuments {
     private static String notifications(SetupNode rules) {
         XmlWriter xml = XmlWriter.document("NotificationConfiguration");
         for (SetupNode rule : rules.items()) {
-            rule.allow("id target events prefix suffix");
+            rule.allow("id target events prefix suffix minioFormat");
             String target = rule.at("target").text();
+            boolean isMinio = rule.find("minioFormat").map(SetupNode::flag).orElse(false);
             xml.open("QueueConfiguration")
                     .text("Id", id(rule))
-                    .text("Queue", "arn:aws:sqs:::" + target);
+                    .text(
+                            "Queue",
+                            isMinio
+                                    ? "arn:minio:sqs::" + target + ":webhook"
+                                    : "arn:aws:sqs:::" + target);
             nonEmpty(rule.at("events")).forEach(event -> xml.text("Event", event));
             xml.open("Filter").open("S3Key");
             for (String name : List.of("prefix", "suffix")) {

@@ -93,6 +93,16 @@ class SetupTest {
                 .containsExactly("first", "second", "007");
     }
 
+    @Test
+    void aRuleCanAskForMiniosMessages() throws IOException {
+        Path file =
+                Files.writeString(
+                        directory.resolve("f"),
+                        "notifications: [{target: t, events: ['s3:ObjectCreated:*'], minioFormat: true}]");
+        assertThat(BucketDocuments.of(SetupNode.read(file, Map.of())).get("notification"))
+                .contains("arn:minio:sqs::t:webhook");
+    }
+
     private Setup read(String yaml) throws IOException {
         return Setup.read(Files.writeString(directory.resolve("setup.yaml"), yaml), Map.of());
     }

@@ -8,6 +8,7 @@ import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlElement;
+import io.cyxcloud.s3.request.S3Call;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -351,6 +352,10 @@ public final class RawS3Client implements AutoCloseable {
         String target = request.target(endpoint);
         Map<String, String> headers = new TreeMap<>(request.headers());
         headers.putAll(commonHeaders);
+        if (request.bucket().isEmpty()
+                || request.equals(S3Request.of("PUT", request.bucket(), ""))) {
+            headers.remove(S3Call.EXPECTED_OWNER); // ListBuckets and CreateBucket reject it.
+        }
         headers.put("host", endpoint.getAuthority());
         headers.putAll(
                 signers.get()
