@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** Applies a setup file to a running cluster. */
 @Command(
         name = "apply",
-        description = "Create and update the buckets, users and policies of a YAML file.",
+        description = "Set up buckets, users and policies from a YAML file.",
         footer = {
             "What the file does not name stays as it is.",
             "Example:",
