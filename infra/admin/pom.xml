@@ -12,6 +12,7 @@
     <dependency><groupId>io.cyxcloud</groupId><artifactId>machine</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>s3-jobs</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-metadata</artifactId><scope>test</scope></dependency>

@@ -21,6 +21,7 @@ from clientchecks.harness import (
     write,
 )
 from clientchecks.system.large import large_object_checks
+from clientchecks.system.mc_admin import mc_admin_checks
 from clientchecks.system.policies import PolicyComparison
 from clientchecks.system.replication import replication_checks
 from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
@@ -57,6 +58,7 @@ def migration_checks(work):
             check("migration: generated policies decide as in MinIO", PolicyComparison(FromMinio(source, target)).run)
         with Store(boto3, "seaweedfs", work) as source:
             source.launch()  # It takes a while to elect itself.
+            mc_admin_checks(program("mc"), target.endpoint, ROOT, SECRET)
             replication_checks(boto3, target, work)
             check("migration: SeaweedFS", FromSeaweed(source, target).copy)
         if LONG:

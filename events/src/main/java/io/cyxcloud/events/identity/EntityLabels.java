@@ -19,6 +19,9 @@ public record EntityLabels(String path, Map<String, String> tags) {
     public static final EntityLabels NONE = new EntityLabels("/", Map.of());
     public static final int TAGS_MAX = 50;
 
+    /** The tag of a user whose keys are rejected, or of a group whose policies do not apply. */
+    public static final String DISABLED = "cyx:disabled";
+
     private static final Pattern PATH = Pattern.compile("/|/[!-~]{1,510}/");
     private static final Pattern KEY =
             Pattern.compile("(?!(?i)aws:)[\\p{L}\\p{Z}\\p{N}_.:/=+@-]{1,128}");
@@ -35,6 +38,10 @@ public record EntityLabels(String path, Map<String, String> tags) {
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
+    }
+
+    public boolean disabled() {
+        return tags.containsKey(DISABLED);
     }
 
     /** Returns a copy with the command's changes. A key replaces or removes one in any case. */

@@ -92,6 +92,24 @@ public sealed interface IdentityCommand {
         }
     }
 
+    /**
+     * Replaces an access key in one step. A null part keeps its value, as do the status and the
+     * creation time. See {@link KeyLimits} for the policy and the expiry.
+     */
+    record EditAccessKey(
+            CommandId commandId,
+            String accessKey,
+            @Nullable EncryptedSecret secret,
+            @Nullable String policy,
+            @Nullable Long expiresMs,
+            long atMs)
+            implements ForUser {
+        @Override
+        public String subject() {
+            return accessKey;
+        }
+    }
+
     record SetAccessKeyStatus(
             CommandId commandId, String accessKey, AccessKeyStatus status, long atMs)
             implements ForUser {

@@ -1,7 +1,7 @@
 package io.cyxcloud.events.identity;
 
 /**
- * What restricts an access key beyond its user's policies. It never changes.
+ * What restricts an access key beyond its user's policies.
  *
  * @param policy a policy as JSON that must also allow each request; empty for none
  * @param expiresMs the time from which the key is rejected, Unix ms; 0 for never

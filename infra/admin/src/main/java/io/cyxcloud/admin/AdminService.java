@@ -184,7 +184,8 @@ public final class AdminService {
         }
     }
 
-    private AdminException deny(Caller caller, Endpoint<?, ?> endpoint, String resource) {
+    /** Audits a denied change, and returns the rejection. */
+    public AdminException deny(Caller caller, Endpoint<?, ?> endpoint, String resource) {
         if (endpoint.method() == Endpoint.Method.POST) {
             audit.denied(caller, endpoint);
         }

@@ -23,6 +23,7 @@ import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.request.ReadThrough;
+import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.net.URI;
@@ -132,7 +133,8 @@ class IamIT {
                                         event ->
                                                 CompletableFuture.completedFuture(
                                                         audited.add(event)),
-                                        System::currentTimeMillis)),
+                                        System::currentTimeMillis),
+                                (_, _, _, _, _) -> Reply.empty(501)),
                         Probes.NONE,
                         WriteLimiter.NONE,
                         ReadThrough.NONE);
@@ -278,6 +280,9 @@ class IamIT {
         rejected("InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(tag("aws:x", ""))));
         rejected(
                 "InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(TAG, tag("K", ""))));
+        rejected(
+                "InvalidInput",
+                () -> root.untagUser(b -> b.userName("ann").tagKeys("CYX:disabled")));
         List<Tag> many = IntStream.range(0, 49).mapToObj(i -> tag("n" + i, "")).toList();
         rejected("LimitExceeded", () -> root.tagUser(b -> b.userName("ann").tags(many)));
 

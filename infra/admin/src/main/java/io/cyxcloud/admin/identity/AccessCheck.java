@@ -50,6 +50,9 @@ record AccessCheck(Identities identities) {
         }
         ObjectNames.checkBucket(query.bucket());
         Requester requester = query.name() == null ? Requester.ANONYMOUS : requester(query.name());
+        if (requester.labels().disabled()) {
+            return new PolicyApi.AccessResult(false, "The user is disabled.");
+        }
         String bucketName = action == Action.LIST_ALL_MY_BUCKETS ? "*" : query.bucket();
         PolicyRequest request =
                 new PolicyRequest(

@@ -3,14 +3,15 @@ package io.cyxcloud.admin.identity;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
+import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
-import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.runtime.pki.RootCredentials;
@@ -21,13 +22,10 @@ import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the endpoints for access keys. */
 record AccessKeyRoutes(Identities identities) {
-    /** Admits the secrets of MinIO and AWS. Credentials files cannot hold all other characters. */
-    private static final Pattern SECRET = Pattern.compile("[!-~]{8,128}");
 
     /** The end of the year 9999. Clients cannot show later times. */
     private static final long EXPIRES_MS_MAX = 253_402_300_799_999L;
@@ -48,6 +46,28 @@ record AccessKeyRoutes(Identities identities) {
                         (_, key) -> policy(key.accessKey())),
                 new Route<>(UserApi.UPDATE_KEY, key -> userArn(key.accessKey()), this::update),
                 new Route<>(UserApi.DELETE_KEY, key -> userArn(key.accessKey()), this::delete),
+                new Route<>(
+                        UserApi.EDIT_KEY,
+                        key -> userArn(key.accessKey()),
+                        (caller, key) -> {
+                            caller.require(UserApi.CREATE_KEY.action(), userArn(key.accessKey()));
+                            return edit(caller, key);
+                        }),
+                Route.of(
+                        UserApi.EDIT_OWN_KEY,
+                        (caller, key) -> {
+                            var _ = self(caller, UserApi.CREATE_KEY);
+                            requireOwn(self(caller, UserApi.EDIT_KEY), key.accessKey());
+                            return edit(caller, key);
+                        }),
+                Route.of(
+                        UserApi.ADD_OWN_KEY,
+                        (caller, key) -> {
+                            if (!self(caller, UserApi.CREATE_KEY).name().equals(key.name())) {
+                                throw AdminException.invalid("name: give your own user name");
+                            }
+                            return create(caller, key);
+                        }),
                 Route.of(
                         UserApi.LIST_OWN_KEYS,
                         (caller, _) -> list(self(caller, UserApi.LIST_KEYS))),
@@ -125,23 +145,14 @@ record AccessKeyRoutes(Identities identities) {
         }
     }
 
-    private AccessKeyPair pair(UserApi.NewKey key) {
-        String accessKey = key.accessKey();
-        String secret = key.secret();
+    private AccessKeyPair pair(@Nullable String accessKey, @Nullable String secret) {
         if (accessKey == null && secret == null) {
             return AccessKeyPair.generate();
         }
         if (accessKey == null || secret == null) {
             throw AdminException.invalid("give both the access key and its secret, or neither");
         }
-        Optional<String> problem = IdentityLimits.accessKeyProblem(accessKey);
-        if (problem.isPresent()) {
-            throw AdminException.invalid(problem.get());
-        }
-        if (!SECRET.matcher(secret).matches()) {
-            throw AdminException.invalid(
-                    "a secret must have 8 to 128 printable ASCII characters, without spaces");
-        }
+        AccessKeyPair.requireValid(accessKey, secret);
         if (accessKey.equals(
                 RootCredentials.read(identities.cluster().config().gateway().credentials())
                         .accessKey())) {
@@ -151,9 +162,7 @@ record AccessKeyRoutes(Identities identities) {
         return new AccessKeyPair(accessKey, secret);
     }
 
-    private static KeyLimits limits(UserApi.NewKey key, long nowMs) {
-        String policy = key.policy();
-        Long expiresMs = key.expiresMs();
+    private static KeyLimits limits(@Nullable String policy, @Nullable Long expiresMs, long nowMs) {
         if (expiresMs != null && (expiresMs <= nowMs || expiresMs > EXPIRES_MS_MAX)) {
             throw AdminException.invalid(
                     "the expiry must be in the future, and before the year 10000");
@@ -164,8 +173,8 @@ record AccessKeyRoutes(Identities identities) {
     }
 
     private UserApi.CreatedKey create(Caller caller, UserApi.NewKey key) throws IOException {
-        AccessKeyPair pair = pair(key);
-        KeyLimits limits = limits(key, caller.nowMs());
+        AccessKeyPair pair = pair(key.accessKey(), key.secret());
+        KeyLimits limits = limits(key.policy(), key.expiresMs(), caller.nowMs());
         EncryptedSecret secret = identities.registry().encryptSecret(pair);
         var _ =
                 identities.execute(id ->
@@ -178,6 +187,22 @@ record AccessKeyRoutes(Identities identities) {
                                 limits,
                                 caller.nowMs()));
         return new UserApi.CreatedKey(pair.accessKey(), pair.secret());
+    }
+
+    private None edit(Caller caller, UserApi.KeyEdit key) throws IOException {
+        KeyLimits limits =
+                limits(
+                        "".equals(key.policy()) ? null : key.policy(),
+                        Objects.equals(key.expiresMs(), 0L) ? null : key.expiresMs(),
+                        caller.nowMs());
+        String policy = key.policy() == null ? null : limits.policy();
+        EncryptedSecret secret =
+                key.secret() == null
+                        ? null
+                        : identities.registry().encryptSecret(pair(key.accessKey(), key.secret()));
+        return identities.change(id ->
+                new EditAccessKey(
+                        id, key.accessKey(), secret, policy, key.expiresMs(), caller.nowMs()));
     }
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */

@@ -34,7 +34,8 @@ public final class UserApi {
             UserQuota quota,
             String arn,
             @Nullable List<String> policies,
-            @Nullable List<String> groups) {}
+            @Nullable List<String> groups,
+            boolean disabled) {}
 
     /** Limits for all buckets of a tenant. 0 means no limit, or the default number of buckets. */
     public record UserQuota(long sizeBytesMax, long objectCountMax, long bucketCountMax) {}
@@ -89,12 +90,27 @@ public final class UserApi {
         }
     }
 
+    /** An absent part keeps its value. An empty policy, or the expiry 0, removes that limit. */
+    public record KeyEdit(
+            String accessKey,
+            @Secret @Nullable String secret,
+            @Nullable String policy,
+            @Nullable Long expiresMs) {
+        @Override
+        public String toString() {
+            return "edit of " + accessKey;
+        }
+    }
+
+    public record StatusChange(String name, boolean disabled) {}
+
     public record KeyId(String accessKey) {}
 
     public record KeyChange(String accessKey, AccessKeyStatus status) {}
 
     /** A group. {@code members} is null unless the caller may perform iam:GetGroup. */
-    public record Group(String group, int policyCount, @Nullable List<String> members) {}
+    public record Group(
+            String group, int policyCount, @Nullable List<String> members, boolean disabled) {}
 
     public record GroupList(List<Group> groups) {}
 
@@ -226,6 +242,51 @@ public final class UserApi {
                             Name.class,
                             "Delete one of the caller's access keys.")
                     .with(Endpoint.Access.OWN);
+    public static final Endpoint<KeyEdit, None> EDIT_KEY =
+            Endpoint.post(
+                            "editAccessKey",
+                            "/access-keys/edit",
+                            "iam:UpdateAccessKey",
+                            KeyEdit.class,
+                            None.class,
+                            "Change the secret, policy or expiry of an access key. It also needs iam:CreateAccessKey.")
+                    .with(Endpoint.Access.RESOURCE);
+    public static final Endpoint<NewKey, CreatedKey> ADD_OWN_KEY =
+            Endpoint.post(
+                            "addOwnKey",
+                            "/own-keys/add",
+                            "admin:ManageOwnKeys",
+                            NewKey.class,
+                            CreatedKey.class,
+                            "Give the caller a chosen or restricted key pair.")
+                    .with(Endpoint.Access.OWN);
+    public static final Endpoint<KeyEdit, None> EDIT_OWN_KEY =
+            Endpoint.post(
+                            "editOwnKey",
+                            "/own-keys/edit",
+                            "admin:ManageOwnKeys",
+                            KeyEdit.class,
+                            None.class,
+                            "Change the secret, policy or expiry of one of the caller's access keys.")
+                    .with(Endpoint.Access.OWN);
+    public static final Endpoint<StatusChange, None> SET_STATUS =
+            Endpoint.post(
+                            "setUserStatus",
+                            "/users/status",
+                            "iam:UpdateUser",
+                            StatusChange.class,
+                            None.class,
+                            "Disable or enable a user, with all its keys and sessions.")
+                    .with(Endpoint.Access.RESOURCE);
+    public static final Endpoint<StatusChange, None> SET_GROUP_STATUS =
+            Endpoint.post(
+                            "setGroupStatus",
+                            "/groups/status",
+                            "iam:UpdateGroup",
+                            StatusChange.class,
+                            None.class,
+                            "Disable or enable the policies of a group.")
+                    .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<None, GroupList> LIST_GROUPS =
             Endpoint.get(
                             "listGroups",

@@ -7,7 +7,9 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
+import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.identity.EntityRow;
+import io.cyxcloud.events.identity.IdentityCommand.ChangeLabels;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
@@ -70,6 +72,8 @@ record UserRoutes(Identities identities) {
                                 identities.change(id ->
                                         new DeleteEntity(
                                                 id, Entity.group(group.name()), caller.nowMs()))),
+                status(UserApi.SET_STATUS, EntityKind.USER),
+                status(UserApi.SET_GROUP_STATUS, EntityKind.GROUP),
                 membership(UserApi.ADD_MEMBER, true),
                 membership(UserApi.REMOVE_MEMBER, false));
     }
@@ -136,7 +140,8 @@ record UserRoutes(Identities identities) {
                         quota.sizeBytesMax(), quota.objectCountMax(), quota.bucketCountMax()),
                 arn,
                 caller.isAllowed("iam:ListAttachedUserPolicies", arn) ? row.attached() : null,
-                caller.isAllowed("iam:ListGroupsForUser", arn) ? row.groups() : null);
+                caller.isAllowed("iam:ListGroupsForUser", arn) ? row.groups() : null,
+                row.labels().disabled());
     }
 
     private UserApi.User delete(Caller caller, UserApi.Name name) {
@@ -170,7 +175,8 @@ record UserRoutes(Identities identities) {
                                         caller.isAllowed("iam:GetGroup", Identities.arnOf(row))
                                                 ? members.getOrDefault(
                                                         row.entity().name(), List.of())
-                                                : null))
+                                                : null,
+                                        row.labels().disabled()))
                         .toList());
     }
 
@@ -186,5 +192,18 @@ record UserRoutes(Identities identities) {
                                         change.group(),
                                         member,
                                         caller.nowMs())));
+    }
+
+    private Route<?, ?> status(Endpoint<UserApi.StatusChange, None> endpoint, EntityKind kind) {
+        return new Route<>(
+                endpoint,
+                change -> identities.arn(new Entity(kind, change.name())),
+                (caller, change) -> {
+                    String tag = EntityLabels.DISABLED;
+                    Map<String, String> set = change.disabled() ? Map.of(tag, "true") : Map.of();
+                    Entity entity = new Entity(kind, change.name());
+                    return identities.change(id ->
+                            new ChangeLabels(id, entity, null, set, List.of(tag), caller.nowMs()));
+                });
     }
 }

@@ -30,7 +30,7 @@ final class UserReport {
                             user.keys() == null ? "?" : String.valueOf(user.keys().size()),
                             time(user.createdMs()),
                             user.tenant() ? "tenant" : "root",
-                            user.ownerId()));
+                            user.ownerId() + mark(user.disabled())));
         }
         return out.toString();
     }
@@ -84,7 +84,7 @@ final class UserReport {
                     String.format(
                             Locale.ROOT,
                             "%-20s %8d  %s%n",
-                            row.group(),
+                            row.group() + mark(row.disabled()),
                             row.policyCount(),
                             row.members() == null ? "?" : String.join(" ", row.members())));
         }
@@ -103,6 +103,10 @@ final class UserReport {
     /** Returns one JSON object per line. */
     static String json(List<? extends Record> rows) {
         return rows.stream().map(row -> Documents.toJson(row) + "\n").collect(Collectors.joining());
+    }
+
+    private static String mark(boolean disabled) {
+        return disabled ? " (disabled)" : "";
     }
 
     private static String time(long atMs) {

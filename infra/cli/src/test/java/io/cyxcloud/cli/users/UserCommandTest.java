@@ -33,7 +33,8 @@ class UserCommandTest {
                     new UserApi.UserQuota(0, 0, 0),
                     "arn",
                     List.of(),
-                    List.of());
+                    List.of(),
+                    false);
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -76,14 +77,17 @@ class UserCommandTest {
                 .containsExactly("own {}", "readers (managed)");
         assertThat(UserReport.json(policies).lines())
                 .contains("{\"policy\":\"readers\",\"managed\":true,\"document\":null}");
-        var groups = List.of(new UserApi.Group("staff", 0, List.of("alice")));
+        var groups = List.of(new UserApi.Group("staff", 0, List.of("alice"), false));
         assertThat(UserReport.table(groups).lines().toList())
                 .hasSize(2)
                 .last()
                 .asString()
                 .matches("staff +0 +alice");
+        assertThat(UserReport.table(List.of(new UserApi.Group("old", 0, null, true))))
+                .contains("old (disabled)");
         assertThat(UserReport.json(groups))
-                .isEqualTo("{\"group\":\"staff\",\"policyCount\":0,\"members\":[\"alice\"]}\n");
+                .isEqualTo(
+                        "{\"group\":\"staff\",\"policyCount\":0,\"members\":[\"alice\"],\"disabled\":false}\n");
     }
 
     @Test

@@ -40,7 +40,7 @@ export async function groups(container, _parameters, signal) {
             [
               {title: 'Name', cell: row => el('a', {href: href('group', {name: row.group})}, row.group)},
               {title: 'Members', right: true, cell: row => (row.members ? number(row.members.length) : 'Hidden')},
-              {title: 'Policies', right: true, cell: row => number(row.policyCount)},
+              {title: 'Policies', right: true, cell: row => (row.disabled ? 'Disabled' : number(row.policyCount))},
             ],
             rows,
           )

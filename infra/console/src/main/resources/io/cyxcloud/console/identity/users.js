@@ -23,7 +23,7 @@ import {accessCheck} from './policy-editor.js';
 
 const PAGE_SIZE = 100;
 const GIB = 2 ** 30;
-const account = row => (row.tenant ? 'Tenant' : 'Root');
+const account = row => (row.tenant ? 'Tenant' : 'Root') + (row.disabled ? ' (user disabled)' : '');
 
 async function create() {
   const values = await dialog({

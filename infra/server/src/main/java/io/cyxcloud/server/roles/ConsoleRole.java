@@ -3,6 +3,7 @@ package io.cyxcloud.server.roles;
 import io.cyxcloud.admin.AdminService;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.cluster.StatusPoller;
+import io.cyxcloud.admin.minio.LocalConsole;
 import io.cyxcloud.admin.status.ClusterMeters;
 import io.cyxcloud.admin.status.ClusterStatusReader;
 import io.cyxcloud.console.http.Authenticator;
@@ -47,6 +48,7 @@ final class ConsoleRole {
                                     new StatusPoller(
                                             ClusterStatusReader.of(context, config, List::of),
                                             meters));
+            parts.add(LocalConsole.of(context)).publish(cluster);
             SecretCipher secrets = new SecretCipher(context.keys(config));
             UserCredentials credentials = cluster.shared(UserCredentials.class, cluster::users);
             GatewayConfig.Tls tls = GatewayRole.tls(config.gateway());

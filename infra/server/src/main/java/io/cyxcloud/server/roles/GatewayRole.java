@@ -1,5 +1,7 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.minio.MinioAdmin;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
@@ -193,11 +195,19 @@ final class GatewayRole {
                                 TlsSection.files(config.tls()),
                                 context.foregroundLog(),
                                 IDENTITIES_DEADLINE));
-        parts.add(
-                new IdentityFollower(
-                        context.kafka(),
-                        credentials,
-                        () -> FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY)));
+        IdentityFollower follower =
+                parts.add(
+                        new IdentityFollower(
+                                context.kafka(),
+                                credentials,
+                                () ->
+                                        FoldCommits.awaitEvents(
+                                                context.kafka(), AggregateKind.IDENTITY)));
+        var minio =
+                new MinioAdmin(
+                        parts.add(AdminCluster.serving(config, context)),
+                        follower,
+                        gateway.regions());
         GatewayMeters meters =
                 new GatewayMeters(
                         parts.add(context.meters()),
@@ -225,7 +235,8 @@ final class GatewayRole {
                                         identities,
                                         secrets,
                                         webIdentities(config.gateway()),
-                                        AuditLog.of(context.foregroundLog())),
+                                        AuditLog.of(context.foregroundLog()),
+                                        minio),
                                 probes(config, context.healthChecks(), metadata),
                                 new WriteLimiter(
                                         backpressure::onWrite, gateway.requestsInFlightMax() / 2),

@@ -1,11 +1,14 @@
 package io.cyxcloud.tools.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioNames;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
@@ -34,9 +37,6 @@ public final class IdentityImport {
 
     private static final String DENY_ALL =
             "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}";
-
-    /** Marks the users of earlier runs. */
-    private static final String DISPLAY_SUFFIX = " (from MinIO)";
 
     private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
     private static final PolicyApi.Holder GROUPS = PolicyApi.of(EntityKind.GROUP);
@@ -118,7 +118,10 @@ public final class IdentityImport {
     }
 
     private static String canonical(String document) throws IOException {
-        return CanonicalSettings.of(Json.MAPPER.readTree(document));
+        JsonNode policy = Json.MAPPER.readTree(document);
+        // A policy that mc has created here has its original in the Id.
+        return CanonicalSettings.of(
+                policy instanceof ObjectNode one ? one.<JsonNode>without("Id") : policy);
     }
 
     private void importGroup(String name, List<String> policies, UserApi.@Nullable Group existing)
@@ -152,8 +155,10 @@ public final class IdentityImport {
         }
         UserApi.User existing = findUser(name);
         if (existing == null) {
-            change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX, false));
-        } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
+            change(
+                    UserApi.CREATE,
+                    new UserApi.NewUser(name, name + MinioNames.DISPLAY_SUFFIX, false));
+        } else if (!existing.displayName().equals(name + MinioNames.DISPLAY_SUFFIX)) {
             throw AdminException.conflict("another user has this name");
         }
         List<UserApi.Key> held = existing == null ? null : existing.keys();

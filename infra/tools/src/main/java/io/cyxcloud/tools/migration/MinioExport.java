@@ -2,6 +2,7 @@ package io.cyxcloud.tools.migration;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.admin.minio.MinioNames;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.events.json.Json;
@@ -33,17 +34,9 @@ import org.jspecify.annotations.Nullable;
  * S3, so it cannot manage the parent's other keys or use rights that the parent gets outside S3.
  */
 public final class MinioExport {
-    /** Keeps MinIO's {@code diagnostics} from hiding the built-in policy of that name. */
-    private static final String POLICY_PREFIX = "minio";
-
-    /** Names the user that holds the service accounts of a parent that cannot hold them. */
-    private static final String HOLDER_SUFFIX = "+services";
 
     /** For the policies of such a user. */
     private static final String HOLDER_POLICY_PREFIX = "minio.key";
-
-    private static final String ALL_OF_S3 =
-            "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":\"s3:*\",\"Resource\":\"*\"}}";
 
     private static final int ENTRY_BYTES_MAX = 16 << 20;
 
@@ -121,7 +114,7 @@ public final class MinioExport {
                 (name, policy) -> {
                     MinioPolicy translated = MinioPolicy.translate(policy, MinioCaller.USER);
                     translated.losses().forEach(loss -> note("policy", name, loss));
-                    plan.policies().putAll(parts(POLICY_PREFIX, name, translated));
+                    plan.policies().putAll(parts(MinioNames.POLICY_PREFIX, name, translated));
                 });
         each(
                 "group",
@@ -196,7 +189,7 @@ public final class MinioExport {
         JsonNode own = account.path("sessionPolicy");
         if (own.path("Statement").isEmpty()
                 && !account.at("/claims/sa-policy").asText().equals("embedded-policy")) {
-            return ALL_OF_S3;
+            return MinioNames.ALL_OF_S3;
         }
         MinioPolicy translated = MinioPolicy.translate(own, caller);
         translated.losses().forEach(loss -> note("service-account", name, loss));
@@ -209,7 +202,7 @@ public final class MinioExport {
     /** MinIO's root becomes a user without a key of its own. */
     private IdentityPlan.Account addRoot(String name) {
         note("user", name, "loses admin:*: the service accounts of MinIO's root get only S3");
-        return addAccount(name, List.of(), List.of(), Map.of("root", ALL_OF_S3));
+        return addAccount(name, List.of(), List.of(), Map.of("root", MinioNames.ALL_OF_S3));
     }
 
     /**
@@ -232,7 +225,7 @@ public final class MinioExport {
         if (inherited.stream().allMatch(MinioExport::treatsServiceAccountsAsUsers)) {
             return user;
         }
-        String name = parent + HOLDER_SUFFIX;
+        String name = parent + MinioNames.HOLDER_SUFFIX;
         if (users.has(name)) {
             throw new IllegalArgumentException(
                     "it needs the user name " + name + ", which is taken");
@@ -273,7 +266,7 @@ public final class MinioExport {
                         .flatMap(name -> {
                             MinioPolicy policy =
                                     MinioPolicy.translate(policies.path(name), MinioCaller.USER);
-                            return parts(POLICY_PREFIX, name, policy).keySet().stream();
+                            return parts(MinioNames.POLICY_PREFIX, name, policy).keySet().stream();
                         }));
     }
 

@@ -117,7 +117,8 @@ class IdentityImportTest implements AdminClient {
                 new UserApi.UserQuota(0, 0, 0),
                 "",
                 null,
-                null);
+                null,
+                false);
     }
 
     @Override

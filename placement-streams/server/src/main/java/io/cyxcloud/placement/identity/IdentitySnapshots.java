@@ -54,6 +54,11 @@ final class IdentitySnapshots {
         return total(POLICY_CHARS);
     }
 
+    /** Returns the event that would create an access key as it is now, or null. */
+    @Nullable AccessKeyCreated key(String accessKey) {
+        return (AccessKeyCreated) find(subjectOfKey(accessKey));
+    }
+
     /** Returns the page that must precede the next change, if any. */
     Optional<IdentitiesRestated> duePage() {
         byte[] cursor = rows.findBytes(IdentityKeys.snapshot(NEXT_SUBJECT));

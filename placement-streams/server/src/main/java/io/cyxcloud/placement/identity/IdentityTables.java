@@ -12,6 +12,7 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
+import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
 import io.cyxcloud.events.identity.IdentityCommand.RewrapSecret;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
@@ -91,6 +92,15 @@ public final class IdentityTables {
                             count(StoreKeys.table(IdentityKeys.ACCESS_KEYS)),
                             false,
                             snapshots().keyPolicyChars());
+            case EditAccessKey edit ->
+                    new IdentityState(
+                            previousReply,
+                            userOfKey(edit.accessKey()),
+                            true,
+                            0,
+                            false,
+                            snapshots().keyPolicyChars(),
+                            snapshots().key(edit.accessKey()));
             case SetAccessKeyStatus set ->
                     new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false, 0);
             case RewrapSecret rewrap ->

@@ -10,6 +10,7 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
+import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.IdentityEvent;
@@ -101,6 +102,7 @@ class IdentityModelTest {
                     put(user, keys);
                     yield true;
                 }
+                case EditAccessKey _ -> throw new AssertionError("edits are not generated");
                 case SetAccessKeyStatus c -> {
                     boolean allowed = has(c.accessKey());
                     for (UserRow user : List.copyOf(users.values())) {

@@ -76,6 +76,7 @@ import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.BucketSettingHandler;
 import io.cyxcloud.s3.request.DefaultEncryptionCache;
 import io.cyxcloud.s3.request.DefaultStorageClasses;
+import io.cyxcloud.s3.request.MinioApi;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.Reply;
@@ -202,6 +203,9 @@ public final class S3Dispatcher {
             return serveWebsite(head, site, body, peer, context);
         }
         Resource resource = addressing.resolve(host, head.path());
+        if (accounts != null && MinioApi.isAddressed(head, resource.bucket())) {
+            return accounts.minio().handle(head, body, peer, context, limits);
+        }
         context.set(resource);
         if (accounts != null && resource.bucket() == null && head.method().equals("POST")) {
             return accounts.handle(head, body, peer, context);

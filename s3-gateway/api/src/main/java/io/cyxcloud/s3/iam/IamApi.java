@@ -17,6 +17,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.AccountService;
+import io.cyxcloud.s3.request.MinioApi;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
 import io.cyxcloud.s3.request.S3ErrorMapper;
@@ -102,6 +103,11 @@ public final class IamApi implements AccountService {
             }
             return rejection(IamError.of(known), context);
         }
+    }
+
+    @Override
+    public MinioApi minio() {
+        return directory.minio();
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionTokens;
 import io.cyxcloud.s3.policy.core.AccountMembers;
 import io.cyxcloud.s3.policy.core.BuiltInPolicies;
+import io.cyxcloud.s3.request.MinioApi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ public record IamDirectory(
         IdentityClient identities,
         SecretCipher secrets,
         WebIdentities webIdentities,
-        AuditLog audit) {
+        AuditLog audit,
+        MinioApi minio) {
     IdentityReply execute(IdentityCommand command) {
         return identities.execute(command);
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the IAM actions on tags, and gives new entities their path and tags. */
@@ -104,6 +105,11 @@ final class IamLabels {
             @Nullable String path,
             Map<String, String> set,
             List<String> remove) {
+        if (Stream.concat(set.keySet().stream(), remove.stream())
+                .anyMatch(EntityLabels.DISABLED::equalsIgnoreCase)) {
+            throw IamError.INVALID_INPUT.failure(
+                    "The tag " + EntityLabels.DISABLED + " is reserved for the admin API.");
+        }
         var _ =
                 call.execute(
                         new ChangeLabels(

@@ -1,7 +1,10 @@
 package io.cyxcloud.s3.identity;
 
+import io.cyxcloud.events.identity.IdentityLimits;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** A randomly generated access key (100 bits) and its secret (238 bits). */
 public record AccessKeyPair(String accessKey, String secret) {
@@ -11,6 +14,21 @@ public record AccessKeyPair(String accessKey, String secret) {
     private static final String UPPER = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
     private static final String MIXED =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
+
+    /** Admits the secrets of MinIO and AWS. Credentials files cannot hold all other characters. */
+    private static final Pattern SECRET = Pattern.compile("[!-~]{8,128}");
+
+    /** Throws {@link IllegalArgumentException} unless a user may choose this pair. */
+    public static void requireValid(String accessKey, String secret) {
+        Optional<String> problem = IdentityLimits.accessKeyProblem(accessKey);
+        if (problem.isPresent()) {
+            throw new IllegalArgumentException(problem.get());
+        }
+        if (!SECRET.matcher(secret).matches()) {
+            throw new IllegalArgumentException(
+                    "a secret must have 8 to 128 printable ASCII characters, without spaces");
+        }
+    }
 
     public static AccessKeyPair generate() {
         SecureRandom random = new SecureRandom();

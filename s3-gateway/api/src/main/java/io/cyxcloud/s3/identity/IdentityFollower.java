@@ -6,8 +6,14 @@ import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.thread.BackgroundThread;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.auth.core.AccessKeys;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +25,8 @@ import org.slf4j.LoggerFactory;
 public final class IdentityFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFollower.class);
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
+    private static final Duration LAG_POLL_INTERVAL = Duration.ofMillis(5);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
@@ -26,6 +34,9 @@ public final class IdentityFollower implements AutoCloseable {
     private final BackgroundThread thread = new BackgroundThread("identity-events");
     private final BackgroundThread.Task awaitFold;
     private final IntegrityView integrity;
+
+    /** The offset below which all events are published; -1 before the first read. */
+    private volatile long nextOffset = -1;
 
     /**
      * Starts the follower thread.
@@ -53,6 +64,36 @@ public final class IdentityFollower implements AutoCloseable {
         try (LogReader reader = IdentityReplay.reader(kafka)) {
             return IdentityReplay.read(reader, AccessKeys::new, AccessKeys::apply).requireState();
         }
+    }
+
+    /**
+     * Returns once the credentials reflect every change that was acknowledged before the call.
+     *
+     * @throws io.cyxcloud.s3.protocol.core.S3Exception ServiceUnavailable if the follower lags by
+     *     10 s
+     */
+    public void awaitCurrent() throws InterruptedException {
+        awaitFold.run();
+        // The topic ends with transaction markers, so only a read finds its last event.
+        AtomicLong wanted = new AtomicLong();
+        try (LogReader reader = IdentityReplay.reader(kafka)) {
+            List<TopicPartition> partitions = List.of(partition());
+            reader.assign(partitions);
+            long from = nextOffset;
+            reader.seek(from < 0 ? reader.beginningOffsets(partitions) : Map.of(partition(), from));
+            reader.catchUp(record -> wanted.set(record.offset() + 1));
+        }
+        long startNs = System.nanoTime();
+        while (nextOffset < wanted.get()) {
+            if (System.nanoTime() - startNs > LAG_MAX.toNanos()) {
+                throw S3Error.SERVICE_UNAVAILABLE.failure("The access keys are still being read.");
+            }
+            Thread.sleep(LAG_POLL_INTERVAL);
+        }
+    }
+
+    private static TopicPartition partition() {
+        return new TopicPartition(Topics.IDENTITY_EVENTS.name(), 0);
     }
 
     public UserCredentials credentials() {
@@ -104,9 +145,11 @@ public final class IdentityFollower implements AutoCloseable {
             var replay = IdentityReplay.read(reader, AccessKeys::new, AccessKeys::apply);
             if (!reader.isStopped() && integrity.state().generation() == generation) {
                 credentials.setUsers(replay.requireState());
+                nextOffset = reader.position(partition());
                 reader.follow(record -> {
                     replay.accept(record);
                     credentials.setUsers(replay.requireState());
+                    nextOffset = record.offset() + 1;
                 });
             }
         }

@@ -61,6 +61,15 @@ public final class UserCredentials implements Credentials {
                                 .with(known.labels(Entity.user(key.userName()))));
     }
 
+    /** Returns a user's key, active or not. Throws like {@link #find}. */
+    public Optional<AccessKeys.StoredKey> stored(String accessKey) {
+        return requireUsers().find(accessKey);
+    }
+
+    public String rootAccessKey() {
+        return root.accessKey();
+    }
+
     private AccessKeys requireUsers() {
         AccessKeys known = users;
         if (known == null) {

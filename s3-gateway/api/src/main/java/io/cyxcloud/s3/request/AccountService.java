@@ -19,4 +19,7 @@ public interface AccountService {
 
     /** Reads the current members of root's account. Blocks until done. */
     AccountMembers members();
+
+    /** Returns the service for MinIO's clients, which manages the same identities. */
+    MinioApi minio();
 }

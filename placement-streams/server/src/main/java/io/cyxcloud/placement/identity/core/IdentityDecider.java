@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
+import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.RewrapSecret;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
@@ -23,9 +24,12 @@ import io.cyxcloud.events.identity.IdentityRejection;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
+import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.runtime.core.Decision;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +58,7 @@ public final class IdentityDecider {
             case DeleteUser delete -> deleteUser(state, delete);
             case SetUserQuota set -> setQuota(state.user(), set);
             case CreateAccessKey create -> createKey(state, create);
+            case EditAccessKey edit -> editKey(state, edit);
             case SetAccessKeyStatus set -> setStatus(state.user(), set);
             case RewrapSecret rewrap -> rewrap(state.user(), rewrap);
             case DeleteAccessKey delete -> deleteKey(state.user(), delete);
@@ -198,6 +203,41 @@ public final class IdentityDecider {
                         create.status(),
                         create.limits(),
                         create.atMs()));
+    }
+
+    /** Deletes the key and creates it again, or does neither. */
+    private static Decision<IdentityEvent, IdentityReply> editKey(
+            IdentityState state, EditAccessKey edit) {
+        UserRow user = state.user();
+        AccessKeyCreated key = state.key();
+        if (user == null || key == null) {
+            return noSuchKey(edit.accessKey());
+        }
+        var limits =
+                new KeyLimits(
+                        Objects.requireNonNullElse(edit.policy(), key.limits().policy()),
+                        Objects.requireNonNullElse(edit.expiresMs(), key.limits().expiresMs()));
+        if (edit.secret() == null && limits.equals(key.limits())) {
+            return Decision.reply(new IdentityDone(user));
+        }
+        var deleted =
+                new AccessKeyDeleted(edit.commandId(), user.name(), key.accessKey(), edit.atMs());
+        UserRow without = IdentityFold.apply(user, deleted).orElseThrow();
+        long otherChars = state.keyPolicyChars() - key.limits().policy().length();
+        var created =
+                createKey(
+                        new IdentityState(null, without, false, 0, false, otherChars),
+                        new CreateAccessKey(
+                                edit.commandId(),
+                                user.name(),
+                                key.accessKey(),
+                                Objects.requireNonNullElse(edit.secret(), key.secret()),
+                                key.status(),
+                                limits,
+                                key.atMs()));
+        return created.events().isEmpty()
+                ? created
+                : new Decision<>(List.of(deleted, created.events().getFirst()), created.reply());
     }
 
     private static Decision<IdentityEvent, IdentityReply> setStatus(

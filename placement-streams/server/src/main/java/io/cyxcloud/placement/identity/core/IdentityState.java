@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.identity.core;
 
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.UserRow;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of users or of access keys; set only for a command that creates one
  * @param hasPolicies whether the user has policies or group memberships; set only for a command
  *     that deletes the user
- * @param keyPolicyChars the total length of all keys' policies; set only when a key is created
+ * @param keyPolicyChars the total length of all keys' policies; set only when a key is created or
+ *     edited
+ * @param key the current state of the access key; set only when it is edited
  */
 public record IdentityState(
         @Nullable IdentityReply previousReply,
@@ -21,4 +24,16 @@ public record IdentityState(
         boolean accessKeyTaken,
         int count,
         boolean hasPolicies,
-        long keyPolicyChars) {}
+        long keyPolicyChars,
+        @Nullable AccessKeyCreated key) {
+    /** Creates the state for a command that edits no key. */
+    public IdentityState(
+            @Nullable IdentityReply previousReply,
+            @Nullable UserRow user,
+            boolean accessKeyTaken,
+            int count,
+            boolean hasPolicies,
+            long keyPolicyChars) {
+        this(previousReply, user, accessKeyTaken, count, hasPolicies, keyPolicyChars, null);
+    }
+}

@@ -12,10 +12,12 @@ import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteUser;
+import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
+import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
@@ -33,6 +35,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +96,45 @@ class IdentityDeciderTest {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         IdentityRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void anEditKeepsTheOtherPartsOfAKeyOrChangesNothing() {
+        var _ = when(create("alice"));
+        var _ =
+                when(
+                        new CreateAccessKey(
+                                Given.command(2),
+                                "alice",
+                                KEY,
+                                SECRET,
+                                AccessKeyStatus.INACTIVE,
+                                new KeyLimits("old", 900),
+                                200));
+        var state =
+                new IdentityState(
+                        null, user, true, 0, false, 3, (AccessKeyCreated) events.getLast());
+        var id = Given.command(3);
+        Function<String, EditAccessKey> edit =
+                policy -> new EditAccessKey(id, KEY, null, policy, null, 300);
+
+        assertThat(IdentityDecider.decide(state, edit.apply("new")).events())
+                .containsExactly(
+                        new AccessKeyDeleted(id, "alice", KEY, 300),
+                        new AccessKeyCreated(
+                                id,
+                                "alice",
+                                OWNER,
+                                KEY,
+                                SECRET,
+                                AccessKeyStatus.INACTIVE,
+                                new KeyLimits("new", 900),
+                                200));
+        assertThat(IdentityDecider.decide(state, edit.apply("old")).events()).isEmpty();
+        var tooLong = IdentityDecider.decide(state, edit.apply("x".repeat(50_000)));
+        assertThat(tooLong.events()).isEmpty();
+        assertRejected(tooLong.reply(), IdentityRejection.INVALID_INPUT);
+        assertRejected(when(edit.apply("new")), IdentityRejection.NO_SUCH_ENTITY);
     }
 
     @Test

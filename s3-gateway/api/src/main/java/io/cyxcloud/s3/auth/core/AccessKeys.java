@@ -108,10 +108,16 @@ public final class AccessKeys {
         return List.copyOf(keys.values());
     }
 
-    /** Returns the key if it exists and is active. It may have expired. */
+    /** Returns a key, active or not. */
+    public Optional<StoredKey> find(String accessKey) {
+        return Optional.ofNullable(keys.get(accessKey));
+    }
+
+    /** Returns the key if it is active, and its user is not disabled. It may have expired. */
     public Optional<StoredKey> active(String accessKey) {
-        return Optional.ofNullable(keys.get(accessKey))
-                .filter(key -> key.status() == AccessKeyStatus.ACTIVE);
+        return find(accessKey)
+                .filter(key -> key.status() == AccessKeyStatus.ACTIVE)
+                .filter(key -> !labels(Entity.user(key.userName())).disabled());
     }
 
     /** Returns the policies of the key's user and of its groups, restricted by the key's limits. */

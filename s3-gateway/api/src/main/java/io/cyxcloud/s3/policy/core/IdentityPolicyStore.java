@@ -124,7 +124,7 @@ public final class IdentityPolicyStore {
         List<String> attached = new ArrayList<>(entity.attached());
         for (String name : entity.groups()) {
             EntityRow group = rows.get(Entity.group(name));
-            if (group != null) {
+            if (group != null && !group.labels().disabled()) {
                 inline.addAll(group.inline());
                 attached.addAll(group.attached());
             }

@@ -40,6 +40,21 @@ record MinioActions(List<String> patterns, List<String> excluded) {
         return (patterns.isEmpty() || matches(patterns, name)) && !matches(excluded, name);
     }
 
+    boolean namesAdministration() {
+        return patterns.stream().anyMatch(one -> one.startsWith("admin:"));
+    }
+
+    /** Returns whether a pattern matches an S3 action of either store. */
+    static boolean isKnown(String pattern) {
+        return Stream.of(
+                        S3.stream().map(Action::policyName).toList(),
+                        WITHOUT_OPERATION,
+                        names(
+                                "HeadBucket GetBucketCors PutBucketCors DeleteBucketCors ReplicateTags GetObjectVersionForReplication ListenBucketNotification ListenNotification"))
+                .flatMap(List::stream)
+                .anyMatch(new Glob(pattern)::matches);
+    }
+
     private static boolean matches(List<String> given, String name) {
         return given.stream().anyMatch(pattern -> new Glob(pattern).matches(name))
                 || (name.equals("s3:GetObject") && given.contains("s3:GetObjectVersion"));

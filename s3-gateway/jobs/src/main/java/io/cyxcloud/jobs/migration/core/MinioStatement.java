@@ -343,10 +343,20 @@ final class MinioStatement {
                 .filter(one -> one.matches("(admin|sts):.*") || (one.equals("*") && everywhere))
                 .filter(one -> !AdminActions.isUnknown(one))
                 .forEach(names::add);
-        boolean isAdmin = actions.patterns().stream().anyMatch(one -> one.startsWith("admin:"));
-        if (actions.covers("admin:CreateServiceAccount") && (everywhere || isAdmin)) {
-            names.add("admin:ManageOwnKeys");
+        if (everywhere || actions.namesAdministration()) {
+            names.addAll(MinioAdminActions.denied(actions));
         }
+        return withoutResource(names);
+    }
+
+    /** Returns the Allow for the admin actions that the statement names. */
+    List<ObjectNode> adminGrants() {
+        return allow && actions.namesAdministration()
+                ? withoutResource(MinioAdminActions.allowed(actions))
+                : List.of();
+    }
+
+    private List<ObjectNode> withoutResource(Set<String> names) {
         List<MinioCondition> base =
                 names.isEmpty() || caller.bucket() != null
                         ? null

@@ -247,7 +247,7 @@ class MinioPolicyTest {
         assertThat(policy.statements())
                 .singleElement()
                 .hasToString(
-                        "{\"Effect\":\"Deny\",\"Action\":[\"admin:ManageOwnKeys\"],\"Resource\":[\"*\"]}");
+                        "{\"Effect\":\"Deny\",\"Action\":[\"admin:ManageOwnKeys\",\"iam:CreateAccessKey\"],\"Resource\":[\"*\"]}");
     }
 
     @Test

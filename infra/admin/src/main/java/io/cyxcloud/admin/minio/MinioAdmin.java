@@ -1,0 +1,196 @@
+package io.cyxcloud.admin.minio;
+
+import io.cyxcloud.admin.api.AdminCluster;
+import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
+import io.cyxcloud.s3.auth.core.Authentication;
+import io.cyxcloud.s3.auth.core.Credentials;
+import io.cyxcloud.s3.auth.core.PayloadMode;
+import io.cyxcloud.s3.auth.core.SigV4;
+import io.cyxcloud.s3.body.RequestBody;
+import io.cyxcloud.s3.body.Upload;
+import io.cyxcloud.s3.identity.IdentityFollower;
+import io.cyxcloud.s3.protocol.core.Peer;
+import io.cyxcloud.s3.protocol.core.Regions;
+import io.cyxcloud.s3.protocol.core.RequestHead;
+import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.request.MinioApi;
+import io.cyxcloud.s3.request.Reply;
+import io.cyxcloud.s3.request.RequestContext;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves MinIO's admin protocol on the S3 port. Every change is a call of the admin API by the
+ * request's signer, so it is authorized and audited there. A request can need several calls. If it
+ * fails between them, repeating it completes it. Blocking and thread-safe.
+ */
+public final class MinioAdmin implements MinioApi {
+    private static final Logger LOG = LoggerFactory.getLogger(MinioAdmin.class);
+    private static final int BODY_BYTES_MAX = 64 << 10;
+
+    /** Bounds the listings in memory, and the queue for a key derivation. */
+    private static final int REQUESTS_MAX = 4;
+
+    private static final int QUEUE_SECONDS_MAX = 10;
+
+    /**
+     * Words in the paths of other calls, and what replaces those calls. The first match applies.
+     */
+    private static final String ALTERNATIVES =
+            """
+            kms = 'cyxcloud keys'
+            idp = the settings console.oidcIssuer and gateway.tokenIssuers
+            replication|remote-target|bandwidth = 'cyxcloud replication'
+            tier = 'cyxcloud classes' and lifecycle transitions
+            job = 'cyxcloud job', 'cyxcloud migrate' or 'cyxcloud mirror'
+            import = 'cyxcloud migrate'
+            export = 'cyxcloud log export'
+            config = 'cyxcloud config'
+            rebalance = 'cyxcloud rebalance'
+            pools|health/ = 'cyxcloud machine'
+            trace = 'cyxcloud trace'
+            log = 'cyxcloud events' and the server's log
+            metrics = 'cyxcloud status', or /metrics on the monitoring port
+            token|account = 'cyxcloud user key'
+            service|update = your service manager to stop, restart or upgrade 'cyxcloud server'
+            inspect = 'cyxcloud object'
+            . = 'cyxcloud status' or 'cyxcloud doctor'
+            """;
+
+    private interface Handler {
+        Reply handle(MinioCall call) throws IOException, InterruptedException;
+    }
+
+    private final AdminCluster cluster;
+    private final IdentityFollower identities;
+    private final SigV4 signatures;
+    private final Semaphore running = new Semaphore(REQUESTS_MAX, true);
+
+    /** Creates the service, which connects on first use. It does not own its arguments. */
+    public MinioAdmin(AdminCluster cluster, IdentityFollower identities, Regions regions) {
+        this.cluster = cluster;
+        this.identities = identities;
+        this.signatures = new SigV4(regions);
+    }
+
+    @Override
+    public Reply handle(
+            RequestHead head,
+            RequestBody body,
+            Peer peer,
+            RequestContext context,
+            AccessKeyLimiter limits)
+            throws IOException {
+        try {
+            Handler handler = handler(head);
+            var unchecked = new Authentication.Anonymous(new PayloadMode.Unsigned());
+            byte[] content =
+                    body.lengthBytes() > 0 || body.isSelfDelimiting()
+                            ? Upload.of(body, head.headers(), unchecked).readAll(BODY_BYTES_MAX)
+                            : new byte[0];
+            Caller caller = authenticate(head, content, peer, context.requestId());
+            context.set(caller.credential());
+            context.begin(limits);
+            return run(handler, new MinioCall(caller, cluster, identities, content));
+        } catch (RuntimeException e) {
+            return MinioException.of(e).reply(head.path(), context.requestId());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the admin request was interrupted");
+        }
+    }
+
+    private Caller authenticate(RequestHead head, byte[] body, Peer peer, String requestId) {
+        long nowMs = System.currentTimeMillis();
+        Credentials keys = identities.credentials();
+        String token = head.headers().first("x-amz-security-token");
+        return new Caller(
+                signatures.verifyWithBody(Set.of("s3"), head, body, keys, nowMs),
+                Caller.Origin.ACCESS_KEY,
+                peer,
+                head,
+                requestId,
+                nowMs,
+                key -> keys.require(key.accessKey(), token, System.currentTimeMillis()));
+    }
+
+    private Reply run(Handler handler, MinioCall call) throws IOException, InterruptedException {
+        if (!running.tryAcquire(QUEUE_SECONDS_MAX, TimeUnit.SECONDS)) {
+            throw S3Error.SLOW_DOWN.failure();
+        }
+        try {
+            Reply reply = handler.handle(call);
+            if (call.changedIdentities()) {
+                awaitEffect();
+            }
+            return reply;
+        } finally {
+            running.release();
+        }
+    }
+
+    /** Scripts use a key in their next line. The change is durable even if the wait fails. */
+    private void awaitEffect() throws InterruptedException {
+        try {
+            identities.awaitCurrent();
+        } catch (RuntimeException e) {
+            LOG.warn("a change of identities has not reached this gateway yet: {}", e.getMessage());
+        }
+    }
+
+    private static Handler handler(RequestHead head) {
+        return switch (head.method() + " " + head.path().replaceFirst("^/minio/admin/v[34]/", "")) {
+            case "PUT add-user" -> MinioUsers::add;
+            case "DELETE remove-user" -> MinioUsers::remove;
+            case "GET list-users" -> MinioUsers::list;
+            case "GET user-info" -> MinioUsers::info;
+            case "PUT set-user-status" -> MinioUsers::setStatus;
+            case "PUT update-group-members" -> MinioGroups::update;
+            case "GET groups" -> MinioGroups::list;
+            case "GET group" -> MinioGroups::info;
+            case "PUT set-group-status" -> MinioGroups::setStatus;
+            case "PUT add-canned-policy" -> MinioPolicies::put;
+            case "DELETE remove-canned-policy" -> MinioPolicies::remove;
+            case "GET list-canned-policies" -> MinioPolicies::list;
+            case "GET info-canned-policy" -> MinioPolicies::info;
+            case "PUT set-user-or-group-policy" -> MinioAttachments::set;
+            case "POST idp/builtin/policy/attach" -> call -> MinioAttachments.update(call, true);
+            case "POST idp/builtin/policy/detach" -> call -> MinioAttachments.update(call, false);
+            case "GET idp/builtin/policy-entities" -> MinioAttachments::entities;
+            case "PUT add-service-account" -> ServiceAccounts::add;
+            case "POST update-service-account" -> ServiceAccounts::update;
+            case "DELETE delete-service-account" -> ServiceAccounts::remove;
+            case "GET info-service-account", "GET info-access-key" -> ServiceAccounts::info;
+            case "GET list-service-accounts" -> ServiceAccounts::list;
+            case "GET list-access-keys-bulk" -> ServiceAccounts::listByUser;
+            case "PUT set-bucket-quota" -> MinioUsage::setQuota;
+            case "GET get-bucket-quota" -> MinioUsage::quota;
+            case "GET accountinfo" -> MinioUsage::account;
+            case "GET datausageinfo" -> MinioUsage::data;
+            case "GET info" -> MinioUsage::servers;
+            default -> throw notImplemented(head);
+        };
+    }
+
+    private static MinioException notImplemented(RequestHead head) {
+        String alternative =
+                ALTERNATIVES
+                        .lines()
+                        .map(line -> line.split(" = ", 2))
+                        .filter(row -> Pattern.compile(row[0]).matcher(head.path()).find())
+                        .findFirst()
+                        .orElseThrow()[1];
+        return new MinioException(
+                501,
+                "NotImplemented",
+                "CyxCloud does not implement %s %s. Use %s."
+                        .formatted(head.method(), head.path(), alternative));
+    }
+}

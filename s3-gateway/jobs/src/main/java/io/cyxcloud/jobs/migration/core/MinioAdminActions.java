@@ -1,0 +1,60 @@
+package io.cyxcloud.jobs.migration.core;
+
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates MinIO's admin actions. Pure. */
+final class MinioAdminActions {
+    /**
+     * Actions here, and all of MinIO's actions whose effect they can have. An Allow must cover all
+     * of those, and a Deny any.
+     */
+    private static final String TABLE =
+            """
+            admin:GetStatus = ServerInfo
+            admin:GetBucketUsage = GetBucketQuota DataUsageInfo
+            admin:SetBucketQuota = SetBucketQuota
+            iam:CreateUser = CreateUser
+            iam:DeleteUser = DeleteUser
+            iam:ListUsers = ListUsers
+            iam:GetUser iam:GetUserPolicy iam:List*UserPolicies iam:ListGroupsForUser = GetUser
+            iam:UpdateUser = EnableUser DisableUser
+            iam:CreateGroup iam:AddUserToGroup = AddUserToGroup
+            iam:DeleteGroup iam:RemoveUserFromGroup = RemoveUserFromGroup
+            iam:ListGroups = ListGroups
+            iam:GetGroup iam:GetGroupPolicy iam:List*GroupPolicies = GetGroup
+            iam:UpdateGroup = EnableGroup DisableGroup
+            iam:CreatePolicy iam:CreatePolicyVersion = CreatePolicy
+            iam:DeletePolicy = DeletePolicy
+            iam:ListPolicies = ListUserPolicies
+            iam:GetPolicy iam:GetPolicyVersion = GetPolicy
+            iam:Attach*Policy iam:Detach*Policy = AttachUserOrGroupPolicy UpdatePolicyAssociation
+            iam:Put*Policy = CreatePolicy AttachUserOrGroupPolicy UpdatePolicyAssociation
+            iam:CreateAccessKey admin:ManageOwnKeys = CreateServiceAccount
+            iam:ListAccessKeys = ListServiceAccounts
+            iam:UpdateAccessKey = UpdateServiceAccount CreateUser EnableUser DisableUser
+            iam:DeleteAccessKey = RemoveServiceAccount DeleteUser
+            """;
+
+    private MinioAdminActions() {}
+
+    /** Even {@code admin:*} grants only the table, so that no Deny lacks its equivalent. */
+    static Set<String> allowed(MinioActions actions) {
+        return select(theirs -> theirs.allMatch(actions::covers));
+    }
+
+    static Set<String> denied(MinioActions actions) {
+        return select(theirs -> theirs.anyMatch(actions::covers));
+    }
+
+    private static Set<String> select(Predicate<Stream<String>> applies) {
+        return TABLE.lines()
+                .map(line -> line.split(" = ", 2))
+                .filter(row -> applies.test(Stream.of(row[1].split(" ", -1)).map("admin:"::concat)))
+                .flatMap(row -> Stream.of(row[0].split(" ", -1)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}
