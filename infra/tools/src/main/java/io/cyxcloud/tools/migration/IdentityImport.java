@@ -1,11 +1,14 @@
 package io.cyxcloud.tools.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioNames;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
@@ -33,9 +36,6 @@ public final class IdentityImport {
 
     private static final String DENY_ALL =
             "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}";
-
-    /** Marks the users of earlier runs. */
-    private static final String DISPLAY_SUFFIX = " (from MinIO)";
 
     private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
     private static final PolicyApi.Holder GROUPS = PolicyApi.of(EntityKind.GROUP);
@@ -147,8 +147,10 @@ public final class IdentityImport {
         }
         UserApi.User existing = UserApi.find(client, name);
         if (existing == null) {
-            change(UserApi.CREATE, new UserApi.NewUser(name, name + DISPLAY_SUFFIX, false));
-        } else if (!existing.displayName().equals(name + DISPLAY_SUFFIX)) {
+            change(
+                    UserApi.CREATE,
+                    new UserApi.NewUser(name, name + MinioNames.DISPLAY_SUFFIX, false));
+        } else if (!existing.displayName().equals(name + MinioNames.DISPLAY_SUFFIX)) {
             throw AdminException.conflict("another user has this name");
         }
         List<UserApi.Key> held = existing == null ? null : existing.keys();

@@ -1,6 +1,7 @@
 package io.cyxcloud.jobs.migration;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.encryption.core.BucketEncryption;
 import io.cyxcloud.s3.encryption.core.RequestedEncryption.SseKms;
@@ -63,11 +64,17 @@ public final class CanonicalSettings {
         return xml.finish().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns whether two policies differ only in order and white space. */
+    /** Returns whether two policies differ only in their Id, order and white space. */
     public static boolean isSamePolicy(String wanted, @Nullable String found) throws IOException {
         return found != null
-                && of(Json.MAPPER.readTree(wanted)).equals(of(Json.MAPPER.readTree(found)));
-    }
+                && withoutId(wanted).equals(withoutId(found));
+}
+
+/** A policy that mc has created here has its original in the Id. */
+private static String withoutId(String document) throws IOException {
+JsonNode policy = Json.MAPPER.readTree(document);
+return of(policy instanceof ObjectNode one ? one.<JsonNode>without("Id") : policy);
+}
 
     /** Returns a policy with sorted lists, because MinIO's order changes between requests. */
     public static String of(JsonNode node) {
