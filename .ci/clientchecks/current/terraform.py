@@ -37,11 +37,18 @@ def lifecycle_policy_cors_and_encryption():
     apply_and_require_an_empty_plan()
 
 
-def changed_tags():
-    with open("main.tf", encoding="utf-8") as file:
-        recipe = file.read()
-    require('team = "finance"' in recipe, "the recipe's tag has changed")
-    write("main.tf", recipe.replace('team = "finance"', '"cost centre" = "42"').encode())
+def changed_tags_and_role():
+    for name, old, new in (
+        ("main.tf", 'team = "finance"', '"cost centre" = "42"'),
+        ("more.tf", "Reads reports", "Audits reports"),
+        ("more.tf", "7200", "43200"),
+        ("more.tf", "aws_iam_user.robot.arn", "aws_iam_user.auditor.arn"),
+        ("more.tf", "s3:ListBucket", "s3:ListBucketVersions"),
+    ):
+        with open(name, encoding="utf-8") as file:
+            text = file.read()
+        require(old in text, f"{name} no longer contains {old}")
+        write(name, text.replace(old, new).encode())
     apply_and_require_an_empty_plan()
 
 
@@ -52,4 +59,4 @@ def destroy():
     require_equal(fetch(bucket)[0], 404)
 
 
-CHECKS = [lifecycle_policy_cors_and_encryption, changed_tags, destroy]
+CHECKS = [lifecycle_policy_cors_and_encryption, changed_tags_and_role, destroy]

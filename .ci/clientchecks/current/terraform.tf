@@ -83,3 +83,42 @@ resource "aws_iam_user" "robot" {
   tags          = aws_s3_bucket.reports.tags
   force_destroy = true
 }
+
+resource "aws_iam_role" "reader" {
+  name                 = "terraform-reader"
+  description          = "Reads reports"
+  max_session_duration = 7200
+  tags                 = aws_s3_bucket.reports.tags
+  assume_role_policy = jsonencode({
+    Version   = "2012-10-17"
+    Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { AWS = aws_iam_user.robot.arn } }]
+  })
+}
+
+resource "aws_iam_role_policy" "reader" {
+  role   = aws_iam_role.reader.name
+  policy = aws_iam_user_policy.auditor.policy
+}
+
+resource "aws_iam_role_policy_attachment" "reader" {
+  role       = aws_iam_role.reader.name
+  policy_arn = "arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess"
+}
+
+resource "aws_iam_user_policy_attachment" "robot" {
+  user       = aws_iam_user.robot.name
+  policy_arn = "arn:aws:iam::aws:policy/AmazonS3FullAccess"
+}
+
+data "aws_iam_policy" "full" {
+  name = "AmazonS3FullAccess"
+}
+
+resource "aws_iam_group" "writers" {
+  name = "terraform-writers"
+}
+
+resource "aws_iam_group_policy_attachment" "writers" {
+  group      = aws_iam_group.writers.name
+  policy_arn = data.aws_iam_policy.full.arn
+}

@@ -15,13 +15,19 @@ public record BuiltInPolicy(Level level, String bucket) {
     private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     public enum Level {
+        AMAZON_READ_ONLY,
+        AMAZON_FULL,
         READ_ONLY,
         READ_WRITE,
         ADMINISTRATOR,
         DIAGNOSTICS;
 
         public String text() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return switch (this) {
+                case AMAZON_READ_ONLY -> "AmazonS3ReadOnlyAccess";
+                case AMAZON_FULL -> "AmazonS3FullAccess";
+                default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
+            };
         }
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.events.identity;
 
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The stored state of a user, group, role or managed policy, excluding access keys. A user has a
@@ -13,6 +14,7 @@ import java.util.List;
  * @param inline inline policies, sorted by name
  * @param attached names of the attached managed policies, sorted
  * @param groups names of the user's groups, sorted
+ * @param sessionSecondsMax the longest session of a role
  */
 public record EntityRow(
         Entity entity,
@@ -25,7 +27,8 @@ public record EntityRow(
         List<InlinePolicy> inline,
         List<String> attached,
         List<String> groups,
-        EntityLabels labels) {
+        EntityLabels labels,
+        int sessionSecondsMax) {
     public EntityRow {
         inline = List.copyOf(inline);
         attached = List.copyOf(attached);
@@ -46,7 +49,8 @@ public record EntityRow(
                 List.of(),
                 List.of(),
                 List.of(),
-                EntityLabels.NONE);
+                EntityLabels.NONE,
+                IdentityLimits.ROLE_SECONDS_DEFAULT);
     }
 
     /** Returns a copy with a new document and the next version number. */
@@ -62,7 +66,8 @@ public record EntityRow(
                 inline,
                 attached,
                 groups,
-                labels);
+                labels,
+                sessionSecondsMax);
     }
 
     public EntityRow withInline(List<InlinePolicy> policies) {
@@ -89,7 +94,25 @@ public record EntityRow(
                 inline,
                 attached,
                 groups,
-                other);
+                other,
+                sessionSecondsMax);
+    }
+
+    /** Returns a copy with the command's changes. */
+    public EntityRow updatedBy(IdentityCommand.UpdateRole update) {
+        return new EntityRow(
+                entity,
+                id,
+                Objects.requireNonNullElse(update.description(), description),
+                document,
+                version,
+                createdMs,
+                changedMs,
+                inline,
+                attached,
+                groups,
+                labels,
+                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax());
     }
 
     public boolean hasNoPoliciesOrGroups() {
@@ -109,6 +132,7 @@ public record EntityRow(
                 policies,
                 managed,
                 memberships,
-                labels);
+                labels,
+                sessionSecondsMax);
     }
 }

@@ -176,6 +176,25 @@ public sealed interface IdentityCommand {
         }
     }
 
+    /**
+     * Changes the description or the session limit of a role.
+     *
+     * @param description null to keep it
+     * @param sessionSecondsMax 0 to keep it
+     */
+    record UpdateRole(
+            CommandId commandId,
+            String role,
+            @Nullable String description,
+            int sessionSecondsMax,
+            long atMs)
+            implements ForEntity {
+        @Override
+        public Entity entity() {
+            return Entity.role(role);
+        }
+    }
+
     /** Adds a user to a group, or removes it. */
     record SetMembership(CommandId commandId, String user, String group, boolean member, long atMs)
             implements ForEntity {

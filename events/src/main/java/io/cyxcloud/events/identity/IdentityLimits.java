@@ -53,7 +53,21 @@ public final class IdentityLimits {
     public static final int POLICY_NAME_CHARS_MAX = 128;
     public static final int DESCRIPTION_CHARS_MAX = 1_000;
 
+    /** The default and lowest limit for the sessions of a role, as in AWS. */
+    public static final int ROLE_SECONDS_DEFAULT = 3_600;
+
+    private static final int ROLE_SECONDS_MAX = 43_200;
+
     private IdentityLimits() {}
+
+    /** Returns why a role cannot have this session limit, if it cannot. */
+    public static Optional<String> roleSecondsProblem(int seconds) {
+        return seconds >= ROLE_SECONDS_DEFAULT && seconds <= ROLE_SECONDS_MAX
+                ? Optional.empty()
+                : Optional.of(
+                        "MaxSessionDuration must be between %d and %d seconds"
+                                .formatted(ROLE_SECONDS_DEFAULT, ROLE_SECONDS_MAX));
+    }
 
     /** Returns why an access key id is invalid, or empty if it is valid. */
     public static Optional<String> accessKeyProblem(String accessKey) {

@@ -495,6 +495,8 @@ class IamIT {
         assertThat(root.listPolicies(b -> b.scope("AWS")).policies())
                 .extracting(Policy::policyName)
                 .containsExactly(
+                        "AmazonS3FullAccess",
+                        "AmazonS3ReadOnlyAccess",
                         "administrator",
                         "diagnostics",
                         "read-only",
@@ -655,7 +657,94 @@ class IamIT {
                 assertThatThrownBy(call).hasMessageContaining("Status Code: 403");
             }
             assertThat(sts.getSessionToken().credentials().expiration()).isEqualTo(expiry);
+            assertThat(sts.assumeRole(b -> b.durationSeconds(604_800)).credentials().expiration())
+                    .isEqualTo(expiry);
         }
+    }
+
+    @Test
+    void aSessionWithoutARoleHasAtMostTheCallersPermissions() {
+        AccessKey alice = writer("alice");
+        try (StsClient sts = sts(longTermCredentials(alice));
+                StsClient ofBob = sts(longTermCredentials(user("bob")));
+                StsClient ofRoot = sts(AwsBasicCredentials.create("ROOTKEY", "secret"));
+                S3Client hers = s3(sts.assumeRole(_ -> {}).credentials());
+                S3Client his = s3(ofBob.assumeRole(b -> b.policy(READS)).credentials())) {
+            hers.createBucket(b -> b.bucket("of-alice"));
+            hers.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
+            denied(his);
+            for (StsClient caller : List.of(sts, ofRoot)) {
+                Credentials reads =
+                        caller.assumeRole(b -> b.roleArn("arn:xxx:xxx:xxx:xxxx").policy(READS))
+                                .credentials();
+                try (S3Client reader = s3(reads);
+                        StsClient again = sts(session(reads))) {
+                    allowed(reader);
+                    for (ThrowingCallable call :
+                            List.<ThrowingCallable>of(
+                                    () -> reader.deleteObject(b -> b.bucket("of-alice").key("k")),
+                                    () -> reader.deleteBucketPolicy(b -> b.bucket("of-alice")),
+                                    () -> reader.createBucket(b -> b.bucket("another")),
+                                    reader::listBuckets,
+                                    () -> again.assumeRole(_ -> {}),
+                                    again::getSessionToken)) {
+                        assertThatThrownBy(call).hasMessageContaining("Status Code: 403");
+                    }
+                }
+            }
+            for (String typo :
+                    List.of(
+                            "reader",
+                            "arn:aws:iam::123456789012:role/none",
+                            "arn:aws:iam:::rol:r",
+                            "arn:aws:im:::rol/r")) {
+                assertThatThrownBy(
+                                () -> ofRoot.assumeRole(b -> b.roleArn(typo).roleSessionName("s1")))
+                        .hasMessageContaining("without RoleArn");
+            }
+            String deny = READS.replace("Allow", "Deny").replace("s3:Get*", "sts:*");
+            root.putUserPolicy(b -> b.userName("bob").policyName("no").policyDocument(deny));
+            assertThatThrownBy(() -> ofBob.assumeRole(_ -> {}))
+                    .hasMessageContaining("not authorized");
+            root.updateAccessKey(b ->
+                    b.userName("alice")
+                            .accessKeyId(alice.accessKeyId())
+                            .status(StatusType.INACTIVE));
+            assertThatThrownBy(hers::listBuckets).hasMessageContaining("token");
+        }
+    }
+
+    @Test
+    void aRoleLimitsTheDurationOfItsSessions() {
+        String trust =
+                "{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":\"*\",\"Action\":\"sts:AssumeRole\"}}";
+        rejected(
+                "ValidationError",
+                () ->
+                        root.createRole(b ->
+                                b.roleName("r")
+                                        .assumeRolePolicyDocument(trust)
+                                        .maxSessionDuration(43_201)));
+        String arn =
+                root.createRole(b ->
+                                b.roleName("r")
+                                        .assumeRolePolicyDocument(trust)
+                                        .maxSessionDuration(7_200))
+                        .role()
+                        .arn();
+        root.updateRoleDescription(b -> b.roleName("r").description("new"));
+        try (StsClient sts = sts(longTermCredentials(user("bob")))) {
+            Runnable assume =
+                    () ->
+                            sts.assumeRole(b ->
+                                    b.roleArn(arn).roleSessionName("s1").durationSeconds(7_201));
+            assertThatThrownBy(assume::run).hasMessageContaining("between 900 and 7200");
+            root.updateRole(b -> b.roleName("r").maxSessionDuration(7_201));
+            assume.run();
+        }
+        assertThat(root.getRole(b -> b.roleName("r")).role())
+                .returns("new", Role::description)
+                .returns(7_201, Role::maxSessionDuration);
     }
 
     @Test

@@ -138,7 +138,7 @@ class ConsoleS3IT {
                                 new SessionToken(
                                         secret,
                                         RootCredentials.OWNER_ID,
-                                        new Session("", "test", Session.sourceOf(rootKey), 0),
+                                        new Session("", "", Session.sourceOf(rootKey), 0),
                                         expiresMs,
                                         ""));
         try (AdminClient admin =

@@ -19,6 +19,7 @@ import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
+import io.cyxcloud.events.identity.IdentityCommand.UpdateRole;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
@@ -121,7 +122,7 @@ public final class IdentityTables {
                             false);
             case DeleteEntity delete ->
                     new EntityState(previousReply, row, false, 0, isUsed(delete.entity()));
-            case ReplaceDocument _, ChangeLabels _, SetInlinePolicy _ ->
+            case ReplaceDocument _, ChangeLabels _, UpdateRole _, SetInlinePolicy _ ->
                     new EntityState(previousReply, row, false, 0, false);
             case SetAttachment set ->
                     stateWithTarget(previousReply, row, Entity.policy(set.policy()));

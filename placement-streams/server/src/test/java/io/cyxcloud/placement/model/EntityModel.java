@@ -67,7 +67,8 @@ final class EntityModel {
                     case CreateEntity _ -> throw new IllegalStateException();
                     case DeleteEntity _ -> !isUser && own.isEmpty() && !isUsed(entity);
                     case ReplaceDocument _ -> entity.kind().documentCharsMax() > 0;
-                    case IdentityCommand.ChangeLabels _ -> throw new IllegalStateException();
+                    case IdentityCommand.ChangeLabels _, IdentityCommand.UpdateRole _ ->
+                            throw new IllegalStateException();
                     case SetInlinePolicy set -> entity.kind().hasPolicies() && setInline(own, set);
                     case SetAttachment set ->
                             entity.kind().hasPolicies()

@@ -6,12 +6,15 @@ import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
+import io.cyxcloud.events.identity.IdentityCommand.UpdateRole;
+import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.policy.core.TrustPolicy;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Implements the IAM actions on roles and their trust policies. */
 final class IamRoles {
@@ -25,12 +28,36 @@ final class IamRoles {
                 "AssumeRolePolicyDocument",
                 "Description",
                 "Path",
+                "MaxSessionDuration",
                 IamLabels.TAG_KEY,
                 IamLabels.TAG_VALUE);
         operations.add("GetRole", IamRoles::get, "RoleName");
         operations.add("ListRoles", IamRoles::list, "PathPrefix", "Marker", "MaxItems");
         operations.add("DeleteRole", IamRoles::delete, "RoleName");
         operations.add("UpdateAssumeRolePolicy", IamRoles::replace, "RoleName", "PolicyDocument");
+        operations.add(
+                "UpdateRole",
+                (call, _) -> {
+                    var _ = update(call);
+                },
+                "RoleName",
+                "Description",
+                "MaxSessionDuration");
+        operations.add(
+                "UpdateRoleDescription",
+                (call, out) -> write(call, out, "Role", update(call)),
+                "RoleName",
+                "Description");
+        // There are none, but tools ask before they delete a role.
+        operations.add(
+                "ListInstanceProfilesForRole",
+                (call, out) -> {
+                    var _ = role(call);
+                    IamSignIn.writeEmpty(call, out, "InstanceProfiles");
+                },
+                "RoleName",
+                "Marker",
+                "MaxItems");
     }
 
     private static void create(IamCall call, XmlWriter out) {
@@ -42,6 +69,7 @@ final class IamRoles {
                                 TrustPolicy.check(call.form().required("AssumeRolePolicyDocument")),
                                 call.nowMs())
                         .withLabels(IamLabels.requested(call));
+        UpdateRole settings = requestedUpdate(call);
         IamLabels.requireCreate(call, role);
         requireMembers(call, role.document());
         var _ =
@@ -54,7 +82,33 @@ final class IamRoles {
                                 role.document(),
                                 call.nowMs()));
         IamLabels.initialize(call, role);
-        write(call, out, "Role", role);
+        EntityRow updated = role.updatedBy(settings);
+        if (!updated.equals(role)) {
+            var _ = call.execute(settings);
+        }
+        write(call, out, "Role", updated);
+    }
+
+    private static EntityRow update(IamCall call) {
+        EntityRow role = role(call);
+        UpdateRole update = requestedUpdate(call);
+        var _ = call.execute(update);
+        return role.updatedBy(update);
+    }
+
+    private static UpdateRole requestedUpdate(IamCall call) {
+        String text = call.form().first("MaxSessionDuration");
+        int seconds = text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        Optional<String> problem = IdentityLimits.roleSecondsProblem(seconds);
+        if (text != null && problem.isPresent()) {
+            throw IamError.VALIDATION_ERROR.failure(problem.get());
+        }
+        return new UpdateRole(
+                call.commandId(),
+                call.form().required("RoleName"),
+                call.form().first("Description"),
+                seconds,
+                call.nowMs());
     }
 
     private static void get(IamCall call, XmlWriter out) {
@@ -105,7 +159,7 @@ final class IamRoles {
                 .text("CreateDate", IsoTime.format(role.createdMs()))
                 .text("AssumeRolePolicyDocument", UriCodec.encode(role.document()))
                 .text("Description", role.description())
-                .text("MaxSessionDuration", StsSessions.ROLE_SECONDS_MAX);
+                .text("MaxSessionDuration", role.sessionSecondsMax());
         IamXml.closeWithTags(out, element, role.labels());
     }
 }

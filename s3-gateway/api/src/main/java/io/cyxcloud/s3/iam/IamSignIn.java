@@ -45,7 +45,7 @@ final class IamSignIn {
         };
     }
 
-    private static void writeEmpty(IamCall call, XmlWriter out, String list) {
+    static void writeEmpty(IamCall call, XmlWriter out, String list) {
         IamXml.page(out, list, call.form().page(List.<String>of(), name -> name), (_, _) -> {});
     }
 

@@ -15,10 +15,11 @@ import io.cyxcloud.s3.protocol.core.XmlWriter;
 
 /** Implements the STS actions for caller identity and temporary credentials. */
 final class StsSessions {
-    /** 12 hours, AWS's maximum. */
-    static final int ROLE_SECONDS_MAX = 43_200;
+    /** 365 days, as in MinIO. */
+    private static final int DELEGATED_SECONDS_MAX = 31_536_000;
 
     private static final int ROLE_SECONDS_DEFAULT = 3_600;
+    private static final int USER_SECONDS_DEFAULT = 43_200;
     private static final int USER_SECONDS_MAX = 129_600;
     private static final int SECONDS_MIN = 900;
     static final long MS_PER_S = 1_000;
@@ -53,7 +54,7 @@ final class StsSessions {
                     "Cannot call GetSessionToken with session credentials");
         }
         call.requireNotDenied("*");
-        int seconds = seconds(call.form(), ROLE_SECONDS_MAX, USER_SECONDS_MAX);
+        int seconds = seconds(call.form(), USER_SECONDS_DEFAULT, USER_SECONDS_MAX);
         write(
                 call.directory(),
                 out,
@@ -63,17 +64,53 @@ final class StsSessions {
                 "");
     }
 
+    /** Issues credentials with at most the caller's S3 permissions, so it needs no Allow. */
+    private static void delegate(IamCall call, XmlWriter out) {
+        Credential caller = call.caller();
+        if (caller.session() != null) {
+            throw IamError.ACCESS_DENIED.failure(
+                    "AssumeRole without a role needs a long-term access key.");
+        }
+        if (caller.policies().hasDeny(TrustPolicy.ASSUME_ROLE, caller.arn(), call.values())) {
+            throw call.unauthorized(caller.arn());
+        }
+        String given = call.form().first("RoleSessionName");
+        String name =
+                given == null || given.isEmpty()
+                        ? "session"
+                        : AssumeRoleRequest.checkSession(given);
+        write(
+                call.directory(),
+                out,
+                caller.ownerId(),
+                new Session("", name, Session.sourceOf(caller), call.nowMs()),
+                endMs(call, roleSeconds(call.form(), DELEGATED_SECONDS_MAX)),
+                AssumeRoleRequest.sessionPolicy(call.form()));
+        out.open("AssumedRoleUser")
+                .text("AssumedRoleId", caller.ownerId() + ":" + name)
+                .text("Arn", caller.arn())
+                .close();
+    }
+
     private static void assumeRole(IamCall call, XmlWriter out) {
+        if (!AssumeRoleRequest.namesRole(call.form())) {
+            delegate(call, out);
+            return;
+        }
         AssumeRoleRequest request = AssumeRoleRequest.of(call.form());
         call.requireNotDenied(request.arn());
         Credential caller = call.caller();
         EntityRow role =
                 request.find(call.directory(), call.account())
                         .filter(row -> caller.root() || trusts(row, call))
-                        .orElseThrow(() -> call.unauthorized(request.arn()));
+                        .orElseThrow(() ->
+                                IamError.ACCESS_DENIED.failure(
+                                        call.unauthorized(request.arn()).getMessage()
+                                                + ". The role must exist and trust you. "
+                                                + AssumeRoleRequest.WITHOUT_ROLE));
         Session callerSession = caller.session();
         // AWS's limit for role chaining
-        int secondsMax = callerSession == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_DEFAULT;
+        int secondsMax = callerSession == null ? role.sessionSecondsMax() : ROLE_SECONDS_DEFAULT;
         write(
                 call.directory(),
                 out,
@@ -153,7 +190,7 @@ final class StsSessions {
         if (text == null) {
             return defaultSeconds;
         }
-        int seconds = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
+        int seconds = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
         if (seconds < SECONDS_MIN || seconds > max) {
             throw IamError.VALIDATION_ERROR.failure(
                     "DurationSeconds must be between %d and %d.".formatted(SECONDS_MIN, max));

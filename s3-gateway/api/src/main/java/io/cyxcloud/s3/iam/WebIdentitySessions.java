@@ -36,7 +36,6 @@ final class WebIdentitySessions {
             XmlWriter out) {
         form.requireKnown(PARAMETERS);
         AssumeRoleRequest request = AssumeRoleRequest.of(form);
-        int seconds = StsSessions.roleSeconds(form, StsSessions.ROLE_SECONDS_MAX);
         WebIdentity identity = directory.webIdentities().verify(form.required("WebIdentityToken"));
         EntityRow role =
                 request.find(directory, account)
@@ -44,6 +43,7 @@ final class WebIdentitySessions {
                         .orElseThrow(() ->
                                 IamError.ACCESS_DENIED.failure(
                                         "Not authorized to perform sts:" + ACTION));
+        int seconds = StsSessions.roleSeconds(form, role.sessionSecondsMax());
         StsSessions.write(
                 directory,
                 out,

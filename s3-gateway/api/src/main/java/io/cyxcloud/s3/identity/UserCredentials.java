@@ -109,6 +109,11 @@ public final class UserCredentials implements Credentials {
                 throw S3Error.EXPIRED_TOKEN.failure();
             }
             restrictions = source.policies().restrictions();
+            if (session.delegated()) {
+                Credential limited =
+                        source.temporary(accessKey, known.secret(), session).limitedToS3();
+                return limited.with(limited.policies().withSessionPolicy(known.policy()));
+            }
             if (!session.hasRole()) {
                 return source.temporary(accessKey, known.secret(), session);
             }
@@ -139,9 +144,7 @@ public final class UserCredentials implements Credentials {
                         known.ownerId(),
                         root.account(),
                         session,
-                        known.policy().isEmpty()
-                                ? policies
-                                : policies.withSessionPolicy(known.policy()))
+                        policies.withSessionPolicy(known.policy()))
                 .with(read == null ? EntityLabels.NONE : read.labels(Entity.role(session.role())));
     }
 

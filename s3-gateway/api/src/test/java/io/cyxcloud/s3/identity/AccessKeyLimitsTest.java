@@ -17,6 +17,7 @@ import io.cyxcloud.s3.auth.core.Session;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,11 @@ class AccessKeyLimitsTest {
                 new SessionToken(
                         "s",
                         isRole ? "role-id" : "bob-id",
-                        new Session(isRole ? "role" : "", "name", source, 0),
+                        new Session(
+                                isRole ? "role" : "",
+                                kind.equals("session") ? "" : "name",
+                                source,
+                                0),
                         Long.MAX_VALUE,
                         isRole ? ALL : "");
         return credentials.require(
@@ -83,7 +88,7 @@ class AccessKeyLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"key", "session", "role"})
+    @ValueSource(strings = {"key", "session", "role", "delegated"})
     void thePolicyDeniesWhatItDoesNotAllowAndGrantsNothing(String kind) {
         Credential reader =
                 credential(kind, new KeyLimits(ALL.replace("[\"*", "[\"s3:Get*"), 0), 0);
@@ -93,7 +98,7 @@ class AccessKeyLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"key", "session", "role"})
+    @ValueSource(strings = {"key", "session", "role", "delegated"})
     void nothingOutlivesTheKey(String kind) {
         KeyLimits limits = new KeyLimits("", EXPIRES_MS);
         assertThat(credentials.expiresMs(credential(kind, limits, EXPIRES_MS - 1)))
@@ -140,5 +145,22 @@ class AccessKeyLimitsTest {
                 """;
         assertThat(verdict(credential("key", new KeyLimits(policy, 0), 0), "sts:assumerole"))
                 .isEqualTo(Verdict.DENIED);
+    }
+
+    @Test
+    void aDelegatedSessionOfRootHasOnlyS3() {
+        var session = new Session("", "name", Session.sourceOf(ROOT), 0);
+        String token =
+                new SessionTokens(secrets)
+                        .encrypt("TEMP", new SessionToken("s", "root-id", session, 1, ALL));
+        Credential delegated = credentials.require("TEMP", token, 0);
+
+        assertThat(delegated.root()).isFalse();
+        assertThat(delegated.arn()).isEqualTo(ROOT.arn());
+        assertThat(delegated.policies().reachesAllAccounts("*", (_, _) -> null)).isTrue();
+        assertThat(verdict(delegated, "s3:putobject")).isEqualTo(Verdict.ALLOWED);
+        for (String action : List.of("admin:createjointoken", "iam:createuser", "sts:assumerole")) {
+            assertThat(verdict(delegated, action)).isEqualTo(Verdict.DENIED);
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
 import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
+import io.cyxcloud.events.identity.IdentityCommand.UpdateRole;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
@@ -62,6 +63,7 @@ public final class EntityDecider {
             case DeleteEntity delete -> delete(state.requireRow(), state.isUsed(), delete);
             case ReplaceDocument replace -> replace(state.requireRow(), replace);
             case ChangeLabels change -> relabel(state.requireRow(), change);
+            case UpdateRole update -> update(state.requireRow().updatedBy(update), update);
             case SetInlinePolicy set -> setInline(state.requireRow(), set);
             case SetAttachment set -> setAttachment(state.requireRow(), state.targetExists(), set);
             case SetMembership set -> setMembership(state.requireRow(), state.targetExists(), set);
@@ -76,17 +78,13 @@ public final class EntityDecider {
                 kind == EntityKind.USER
                         ? Optional.of("users must be created with CreateUser")
                         : validateName(entity.name(), kind.nameCharsMax())
-                                .or(() -> validateDocument(kind, create.document()));
+                                .or(() -> validateDocument(kind, create.document()))
+                                .or(() -> validateDescription(create.description()));
         if (problem.isPresent()) {
             return invalid(problem.get());
         }
         if (!ID.matcher(create.id()).matches()) {
             return invalid("an id must have 16 to 128 letters or digits");
-        }
-        if (create.description().length() > IdentityLimits.DESCRIPTION_CHARS_MAX) {
-            return invalid(
-                    "a description must not exceed %d characters"
-                            .formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
         }
         if (state.row() != null) {
             return rejected(
@@ -133,6 +131,14 @@ public final class EntityDecider {
                 .map(EntityDecider::invalid)
                 .orElseGet(() ->
                         changed(replace, row.withDocument(replace.document(), replace.atMs())));
+    }
+
+    private static Decision<IdentityEvent, IdentityReply> update(
+            EntityRow updated, UpdateRole update) {
+        return validateDescription(updated.description())
+                .or(() -> IdentityLimits.roleSecondsProblem(updated.sessionSecondsMax()))
+                .map(EntityDecider::invalid)
+                .orElseGet(() -> changed(update, updated));
     }
 
     private static Decision<IdentityEvent, IdentityReply> relabel(
@@ -242,6 +248,14 @@ public final class EntityDecider {
                 : Optional.of(
                         "a name must have 1 to %d letters, digits or any of +=,.@_-"
                                 .formatted(charsMax));
+    }
+
+    private static Optional<String> validateDescription(String description) {
+        return description.length() <= IdentityLimits.DESCRIPTION_CHARS_MAX
+                ? Optional.empty()
+                : Optional.of(
+                        "a description must not exceed %d characters"
+                                .formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
     }
 
     private static Optional<String> validateDocument(EntityKind kind, String document) {

@@ -148,7 +148,8 @@ class EntityDeciderTest {
                                 List.of(),
                                 List.of(),
                                 List.of(),
-                                EntityLabels.NONE));
+                                EntityLabels.NONE,
+                                3_600));
         givenAlice();
         assertRejected(
                 IdentityRejection.INVALID_INPUT,

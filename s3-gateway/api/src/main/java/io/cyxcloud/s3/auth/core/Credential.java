@@ -131,6 +131,24 @@ public record Credential(
                 root);
     }
 
+    /**
+     * Returns a copy that may use only S3. Root's copy is an administrator instead of root, because
+     * no restriction binds root.
+     */
+    public Credential limitedToS3() {
+        return new Credential(
+                accessKey,
+                secretKey,
+                ownerId,
+                account,
+                userName,
+                displayName,
+                (root ? IdentityPolicies.ALL : policies).limitedToS3(),
+                labels,
+                session,
+                false);
+    }
+
     /** Returns a temporary credential for a role. */
     public static Credential role(
             String accessKey,
@@ -185,7 +203,8 @@ public record Credential(
         if (session != null && session.hasRole()) {
             return arn(account, session.role(), session.name());
         }
-        return AccountId.iamArn(account, root ? "root" : "user" + labels.path() + userName);
+        return AccountId.iamArn(
+                account, userName.isEmpty() ? "root" : "user" + labels.path() + userName);
     }
 
     /** Returns the ARN of an assumed-role session. */

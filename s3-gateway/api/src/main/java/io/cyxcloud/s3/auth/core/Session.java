@@ -6,7 +6,7 @@ import io.cyxcloud.events.checksum.MessageDigests;
  * The session behind a temporary access key.
  *
  * @param role the assumed role; empty for a session of the user itself
- * @param name the session name that the client chose
+ * @param name the session name; empty for GetSessionToken
  * @param sourceKey the long-term access key that created the session and must remain valid, as
  *     {@link #sourceOf} returns it; empty for a role assumed with a web identity token
  * @param issuedMs when the session was created, Unix ms
@@ -26,6 +26,11 @@ public record Session(String role, String name, String sourceKey, long issuedMs)
 
     public boolean hasRole() {
         return !role.isEmpty();
+    }
+
+    /** Returns whether AssumeRole without a role created the session. */
+    public boolean delegated() {
+        return !hasRole() && !name.isEmpty();
     }
 
     /**

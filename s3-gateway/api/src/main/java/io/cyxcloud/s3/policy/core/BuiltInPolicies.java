@@ -88,6 +88,8 @@ public final class BuiltInPolicies {
         boolean all = policy.bucket().isEmpty();
         String scope = all ? "the account's buckets" : "bucket " + policy.bucket();
         return switch (policy.level()) {
+            case AMAZON_READ_ONLY -> "Read the objects and all settings of " + scope + ".";
+            case AMAZON_FULL -> "Every S3 action on " + scope + ".";
             case READ_ONLY -> "List and read the objects of " + scope + ".";
             case READ_WRITE -> "List, read, write and delete the objects of " + scope + ".";
             case ADMINISTRATOR ->
@@ -107,6 +109,8 @@ public final class BuiltInPolicies {
         boolean all = policy.bucket().isEmpty();
         List<String> actions =
                 switch (policy.level()) {
+                    case AMAZON_READ_ONLY -> List.of("s3:Get*", "s3:List*");
+                    case AMAZON_FULL -> List.of("s3:*");
                     case READ_ONLY -> READS;
                     case READ_WRITE -> WRITES;
                     case ADMINISTRATOR ->

@@ -17,6 +17,11 @@ import java.util.stream.Stream;
 public record IdentityPolicies(List<Statement> statements, List<List<Statement>> restrictions) {
     public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), List.of());
 
+    /** Allows every action in every account. */
+    public static final IdentityPolicies ALL =
+            new IdentityPolicies(allow("*", "cyx:*", "admin:*"), List.of());
+
+    private static final List<Statement> S3_ONLY = allow("s3:*", "cyx:*");
     private static final String ALL_ACCOUNTS =
             AdminActions.ACCESS_ALL_ACCOUNTS.toLowerCase(Locale.ROOT);
 
@@ -26,12 +31,31 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     }
 
     /**
-     * Returns these policies restricted by a role session policy.
+     * Returns these policies restricted by a session policy.
      *
-     * @param document the session policy, as returned by {@link #check}
+     * @param document the session policy, as returned by {@link #check}; empty for none
      */
     public IdentityPolicies withSessionPolicy(String document) {
-        return restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+        return document.isEmpty()
+                ? this
+                : restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+    }
+
+    /** Returns these policies without any IAM, STS or admin action. */
+    public IdentityPolicies limitedToS3() {
+        return restrictedBy(List.of(S3_ONLY));
+    }
+
+    private static List<Statement> allow(String... actions) {
+        return IdentityPolicyParser.parse(
+                "{\"Statement\":{\"Effect\":\"Allow\",\"Action\":[\"%s\"],\"Resource\":\"*\"}}"
+                        .formatted(String.join("\",\"", actions)));
+    }
+
+    /** Returns whether a Deny covers an action, in lower case. A missing Allow does not count. */
+    public boolean hasDeny(String action, String resource, ConditionValues values) {
+        return Stream.concat(Stream.of(statements), restrictions.stream())
+                .anyMatch(one -> evaluate(one, action, resource, values) == Verdict.DENIED);
     }
 
     /** Returns these policies with further restrictions. */

@@ -112,4 +112,16 @@ class BuiltInPoliciesTest {
         assertThat(verdict("read-only office", "s3:createbucket", BUCKET))
                 .isEqualTo(Verdict.NO_MATCH);
     }
+
+    @Test
+    void amazonsPoliciesCoverOnlyS3() {
+        assertThat(verdict("AmazonS3ReadOnlyAccess", "s3:getbucketpolicy", "*"))
+                .isEqualTo(Verdict.ALLOWED);
+        assertThat(verdict("AmazonS3ReadOnlyAccess", "s3:putobject", "*"))
+                .isEqualTo(Verdict.NO_MATCH);
+        assertThat(verdict("AmazonS3FullAccess", "s3:deletebucket", "*"))
+                .isEqualTo(Verdict.ALLOWED);
+        assertThat(verdict("AmazonS3FullAccess", "iam:createuser", "*"))
+                .isEqualTo(Verdict.NO_MATCH);
+    }
 }
