@@ -59,7 +59,7 @@ def http(work, *options):
 @contextlib.contextmanager
 def tls(work, *options):
     authority, certificate, key = issue_certificate(work)
-    settings = (f"--set=gateway.tlsCertificate={certificate}", f"--set=gateway.tlsKey={key}")
+    settings = (f"--tls-cert={certificate}", f"--tls-key={key}")
     with http(work, *options, *settings) as route:
         endpoint = route.endpoint.replace("http:", "https:")
         # The console uses TLS too, and Chromium does not trust the test CA.

@@ -7,6 +7,7 @@ import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.EventStream;
 import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.jobs.s3client.http.TlsFailures;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import io.cyxcloud.s3.protocol.core.Hashes;
@@ -24,10 +25,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLHandshakeException;
 
 /**
  * Calls the admin API over HTTP, and signs each request with an access key. Blocking and
@@ -187,10 +188,9 @@ public final class HttpAdminClient implements AdminClient {
             return http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         } catch (IOException e) {
             String origin = request.uri().getScheme() + "://" + host(request.uri());
-            if (e instanceof SSLHandshakeException) {
-                throw AdminException.unavailable(
-                        "the TLS handshake with %s failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
-                                .formatted(origin, e.getMessage()));
+            Optional<String> tls = TlsFailures.explain(e);
+            if (tls.isPresent()) {
+                throw AdminException.unavailable(origin + ": " + tls.get());
             }
             throw AdminException.unavailable(
                     e instanceof ConnectException

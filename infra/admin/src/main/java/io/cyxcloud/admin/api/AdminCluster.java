@@ -115,9 +115,7 @@ public final class AdminCluster implements AutoCloseable {
      * any.
      */
     public Optional<RunDirectory> server() {
-        return RunDirectory.running(System.getenv()).stream()
-                .filter(run -> run.credentials().equals(config.gateway().credentials()))
-                .findFirst();
+        return RunDirectory.containing(config.gateway().credentials());
     }
 
     /**

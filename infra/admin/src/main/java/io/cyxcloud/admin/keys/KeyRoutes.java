@@ -147,10 +147,6 @@ public final class KeyRoutes {
 
     private static KeyAccess access(AdminCluster cluster) {
         Path file = cluster.config().ingest().keyFile();
-        return new KeyAccess(
-                file,
-                RunDirectory.running(System.getenv()).stream()
-                        .filter(run -> run.keyFile().equals(file))
-                        .findFirst());
+        return new KeyAccess(file, RunDirectory.containing(file));
     }
 }

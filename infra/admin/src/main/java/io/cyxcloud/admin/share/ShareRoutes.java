@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.s3.auth.core.Credential;
@@ -66,7 +67,7 @@ public final class ShareRoutes {
                             tokens.decrypt(key.accessKey(), token).expiresMs() / 1_000
                                     - signedSeconds);
         }
-        URI endpoint = ConsoleSection.publicEndpoint(config, caller.head().headers().first("host"));
+        URI endpoint = endpoint(cluster, caller);
         String path = path(request.bucket(), request.key());
         String version =
                 request.versionId() == null
@@ -88,6 +89,23 @@ public final class ShareRoutes {
                                 caller.nowMs());
         return new ShareApi.ShareLink(
                 endpoint + path + "?" + query, (signedSeconds + seconds) * 1_000);
+    }
+
+    /** Avoids a loopback address, unless it is forwarded to a container, whose own is no better. */
+    private static URI endpoint(AdminCluster cluster, Caller caller) {
+        URI seen =
+                ConsoleSection.publicEndpoint(
+                        cluster.config(), caller.head().headers().first("host"));
+        if (!ConsoleSection.isLoopback(seen.getHost())
+                || !ConsoleSection.isLoopback(caller.peer().address())
+                || System.getenv("KUBERNETES_SERVICE_HOST") != null) {
+            return seen;
+        }
+        return cluster.server()
+                .flatMap(RunDirectory::serverInfo)
+                .map(server -> URI.create(server.publicEndpoint()))
+                .filter(url -> !ConsoleSection.isLoopback(url.getHost()))
+                .orElse(seen);
     }
 
     /** Clients remove dot segments and repeated slashes, unless the slashes are encoded. */

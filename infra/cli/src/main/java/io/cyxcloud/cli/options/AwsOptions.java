@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.options;
 
+import io.cyxcloud.machine.disk.ServerInfo;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.server.machine.LocalServer;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -73,17 +75,26 @@ final class AwsOptions {
 
     /** Returns the selected endpoint, or else the local cluster's with its root key. */
     S3Connection connection(BrokerOptions cluster) {
-        return remote(cluster, System.getenv()).orElseGet(() -> rootOf(cluster));
+        return remote(cluster, System.getenv())
+                .orElseGet(() -> rootOf(cluster, ServerInfo::endpoint));
     }
 
-    private S3Connection rootOf(BrokerOptions cluster) {
+    /** Like {@link #connection}, but with the address at which others reach a local cluster. */
+    S3Connection publicConnection(BrokerOptions cluster) {
+        return remote(cluster, System.getenv())
+                .orElseGet(() -> rootOf(cluster, ServerInfo::publicEndpoint));
+    }
+
+    private S3Connection rootOf(BrokerOptions cluster, Function<ServerInfo, String> url) {
         LocalServer server =
                 cluster.server()
                         .orElseThrow(() ->
                                 new OperatorException(
                                         "no local server is running or selected. Start 'cyxcloud server', or select"
                                                 + " an endpoint with --endpoint or AWS_ENDPOINT_URL"));
-        return local(URI.create(server.info().endpoint()), keyIn(server.run().credentials()));
+        S3Connection root =
+                local(URI.create(url.apply(server.info())), keyIn(server.run().credentials()));
+        return server.endpointCertificate().map(root::pinning).orElse(root);
     }
 
     private static AwsCredentialsProvider keyIn(Path file) {

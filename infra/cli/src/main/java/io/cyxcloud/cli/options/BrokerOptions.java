@@ -143,6 +143,8 @@ public final class BrokerOptions {
         return namesCluster
                 ? Optional.empty()
                 : LocalServer.ofDisk(System.getenv(), data())
+                        // Another user may control the working directory.
+                        .filter(server -> server.run().belongsToThisUser())
                         .or(() -> LocalServer.only(System.getenv()));
     }
 

@@ -34,15 +34,15 @@ public final class EndpointOptions {
 
     /** Opens the selected endpoint. The caller must close it. */
     public S3Endpoint open() {
-        return direct ? direct() : open(connection());
+        return direct ? direct() : open(aws.connection(cluster));
     }
 
-    /** Returns the settings of the selected endpoint, without connecting to it. */
-    public S3Connection connection() {
+    /** Returns the settings for links to the selected endpoint, without connecting to it. */
+    public S3Connection publicConnection() {
         if (direct) {
             throw new OperatorException("this command needs a gateway's address: omit --direct");
         }
-        return aws.connection(cluster);
+        return aws.publicConnection(cluster);
     }
 
     /**

@@ -113,6 +113,7 @@ public final class ServerCommand implements Callable<Integer> {
                     "With --accept-loss: also lose any writes that only the log's backup has, if it cannot be read.")
     private boolean isWithoutBackup;
 
+    @Mixin private TlsOptions tls = new TlsOptions();
     @Mixin private ConfigOptions config = new ConfigOptions();
 
     @Override
@@ -204,6 +205,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (!buckets.isEmpty()) {
             loader.set("machine.buckets", String.join(",", buckets), "--bucket");
         }
+        tls.applyTo(loader);
         return loader;
     }
 
@@ -224,6 +226,7 @@ public final class ServerCommand implements Callable<Integer> {
                     print("  secret key  " + root.secret());
                 });
         print("  credentials in " + machine.credentialsFile());
+        machine.authorityFile().ifPresent(file -> print("  clients must trust " + file));
         print("  budget      " + machine.memory());
         machine.diskProblems().forEach(problem -> print("Warning: " + problem));
     }

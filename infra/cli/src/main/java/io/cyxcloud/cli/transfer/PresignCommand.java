@@ -65,7 +65,7 @@ public final class PresignCommand implements Callable<Integer> {
             throw new OperatorException("--put cannot be combined with --version-id");
         }
         Duration validity = validity();
-        S3Connection connection = options.connection();
+        S3Connection connection = options.publicConnection();
         URI endpoint = connection.endpoint();
         // Clients leave a standard port out of the Host header.
         String host =

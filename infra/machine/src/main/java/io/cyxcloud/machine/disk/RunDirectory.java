@@ -5,8 +5,11 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -40,6 +43,11 @@ public record RunDirectory(Path root) {
     /** Where the systemd unit's server runs. */
     private static final Path SYSTEM_BASE = Path.of("/run/cyxcloud");
 
+    /** The file in a disk's shared directory that has the path of the run directory. */
+    public static final String POINTER = "run-directory";
+
+    private static final int PATH_BYTES_MAX = 4_096;
+    private static final long ROOT_USER = 0;
     private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
 
     /**
@@ -88,9 +96,79 @@ public record RunDirectory(Path root) {
 
     /** Returns the run directories of the servers that run on this machine. */
     public static List<RunDirectory> running(Map<String, String> environment) {
-        return all(environment).stream()
-                .filter(run -> run.serverInfo().filter(ServerInfo::runs).isPresent())
-                .toList();
+        return all(environment).stream().filter(RunDirectory::hasServer).toList();
+    }
+
+    /**
+     * Returns the run directory that a disk points to, if its server runs. Only root follows the
+     * pointer of another user, and only if no third user could have put it on the disk.
+     */
+    public static Optional<RunDirectory> ofDisk(Path disk) {
+        Path shared = disk.resolve(Disk.SHARED);
+        long owner = ownerOf(shared);
+        boolean isTrusted =
+                owner == userId()
+                        || (userId() == ROOT_USER
+                                && (ownerOf(disk) == owner
+                                        || isControlledBy(ROOT_USER, disk.resolve("."))));
+        if (!isTrusted || !isControlledBy(owner, shared)) {
+            return Optional.empty();
+        }
+        try (InputStream in = Files.newInputStream(shared.resolve(POINTER))) {
+            String path = new String(in.readNBytes(PATH_BYTES_MAX), StandardCharsets.UTF_8);
+            // With systemd's PrivateTmp, the path exists only in the server's mount namespace.
+            Stream<Path> inNamespaces =
+                    ProcessHandle.allProcesses()
+                            .map(process -> Path.of("/proc/" + process.pid()))
+                            .filter(process -> ownerOf(process) == owner)
+                            .map(process -> Path.of(process + "/root", path));
+            return Stream.concat(Stream.of(Path.of(path)), inNamespaces)
+                    .filter(root ->
+                            isControlledBy(owner, root.resolveSibling(""))
+                                    && isControlledBy(owner, root))
+                    .map(RunDirectory::new)
+                    .flatMap(run ->
+                            run
+                                    .serverInfo()
+                                    .filter(ServerInfo::runs)
+                                    // Other processes in that namespace may end first.
+                                    .map(server ->
+                                            run.root.startsWith("/proc")
+                                                    ? new RunDirectory(
+                                                            Path.of(
+                                                                    "/proc/" + server.pid(),
+                                                                    "root",
+                                                                    path))
+                                                    : run)
+                                    .stream())
+                    .findFirst();
+        } catch (IOException | InvalidPathException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the run directory that contains a file, if its server runs. */
+    public static Optional<RunDirectory> containing(Path file) {
+        for (Path parent = file.getParent(); parent != null; parent = parent.getParent()) {
+            if (parent.endsWith(Disk.SHARED)) {
+                return Optional.of(new RunDirectory(parent.resolveSibling("")))
+                        .filter(RunDirectory::hasServer);
+            }
+        }
+        return Optional.empty();
+    }
+
+    public boolean belongsToThisUser() {
+        return isOwn(root);
+    }
+
+    /** Returns the path at which this process finds a file that the server names. */
+    public Path locate(String path) {
+        return root.startsWith("/proc") ? Path.of("/" + root.subpath(0, 3), path) : Path.of(path);
+    }
+
+    private boolean hasServer() {
+        return serverInfo().filter(ServerInfo::runs).isPresent();
     }
 
     /** Returns the directory of the shared files, laid out like {@link Disk#shared}. */
@@ -158,6 +236,10 @@ public record RunDirectory(Path root) {
     }
 
     private static boolean isOwn(Path directory) {
+        return isControlledBy(userId(), directory);
+    }
+
+    private static boolean isControlledBy(long user, Path directory) {
         try {
             Map<String, Object> unix =
                     Files.readAttributes(
@@ -165,7 +247,7 @@ public record RunDirectory(Path root) {
             return unix.get("isDirectory") instanceof Boolean isDirectory
                     && isDirectory
                     && unix.get("uid") instanceof Integer owner
-                    && Integer.toUnsignedLong(owner) == userId()
+                    && Integer.toUnsignedLong(owner) == user
                     && unix.get("mode") instanceof Integer mode
                     && (mode & WRITABLE_BY_OTHERS) == 0;
         } catch (IOException e) {
@@ -173,13 +255,18 @@ public record RunDirectory(Path root) {
         }
     }
 
-    private static long userId() {
+    /** Returns the user id of a file's owner, or -1 if it is unknown. */
+    private static long ownerOf(Path file) {
         try {
-            // UnixSystem reports 0 for a user without a passwd entry, as in many containers.
-            return Integer.toUnsignedLong(
-                    (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+            return Integer.toUnsignedLong((Integer) Files.getAttribute(file, "unix:uid"));
         } catch (IOException e) {
-            return new UnixSystem().getUid();
+            return -1;
         }
+    }
+
+    private static long userId() {
+        // UnixSystem reports 0 for a user without a passwd entry, as in many containers.
+        long user = ownerOf(Path.of("/proc/self"));
+        return user < 0 ? new UnixSystem().getUid() : user;
     }
 }

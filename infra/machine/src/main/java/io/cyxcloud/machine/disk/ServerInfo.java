@@ -12,7 +12,9 @@ import java.util.List;
  * @param startedAtMs the process's start time, which distinguishes it from a later one with the
  *     same pid; 0 if unknown
  * @param localAddress the IP address at which this machine reaches the server
- * @param endpoint the S3 endpoint's URL
+ * @param endpoint the S3 endpoint's URL on this machine
+ * @param publicEndpoint the S3 endpoint's URL for links
+ * @param certificate the absolute path of the endpoint's TLS certificate, or empty
  * @param console the console's URL for other machines
  * @param database the JDBC URL of its projection, or empty
  * @param topicPrefix its {@code kafka.topicPrefix}
@@ -24,6 +26,8 @@ public record ServerInfo(
         long startedAtMs,
         String localAddress,
         String endpoint,
+        String publicEndpoint,
+        String certificate,
         String console,
         String database,
         String topicPrefix,
@@ -40,6 +44,8 @@ public record ServerInfo(
             MachineIdentity machine,
             String localAddress,
             String endpoint,
+            String publicEndpoint,
+            String certificate,
             String console,
             String database,
             String topicPrefix,
@@ -51,6 +57,8 @@ public record ServerInfo(
                 startedAtMs(self),
                 localAddress,
                 endpoint,
+                publicEndpoint,
+                certificate,
                 console,
                 database,
                 topicPrefix,
@@ -77,6 +85,8 @@ public record ServerInfo(
                 fields.required("startedAtMs").asLong(),
                 fields.required("localAddress").asText(),
                 fields.required("endpoint").asText(),
+                fields.path("publicEndpoint").asText(fields.required("endpoint").asText()),
+                fields.path("certificate").asText(),
                 fields.path("console").asText(),
                 fields.path("database").asText(),
                 fields.path("topicPrefix").asText(),

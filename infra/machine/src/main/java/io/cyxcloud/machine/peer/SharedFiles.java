@@ -13,6 +13,7 @@ import io.cyxcloud.machine.peer.core.Ledger;
 import io.cyxcloud.machine.peer.core.Revision;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,9 @@ public final class SharedFiles {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
     private volatile Ledger ledger;
+
+    /** The certificate and key for S3 clients, relative to a shared directory. */
+    private volatile List<String> endpointFiles = List.of();
 
     private SharedFiles(RunDirectory run, DiskSet disks, Ledger ledger) {
         this.run = run;
@@ -99,7 +104,10 @@ public final class SharedFiles {
                                 new OperatorException(
                                         "no disk has an intact cluster/%s, which holds the cluster's keys. Copy it from another machine of the cluster, or from a backup"
                                                 .formatted(LEDGER)));
-        disks.writeToAll(disk -> write(disk.shared(), newest));
+        disks.writeToAll(disk -> {
+            write(disk.shared(), newest);
+            writeLocal(run, disk.shared(), List.of());
+        });
         return start(run, disks, newest);
     }
 
@@ -142,6 +150,7 @@ public final class SharedFiles {
     /** Creates or updates the copy in the shared directory of a disk that is not in service. */
     public void copyTo(Path directory) throws IOException {
         write(directory, ledger);
+        writeLocal(run, directory, endpointFiles);
     }
 
     /**
@@ -150,6 +159,38 @@ public final class SharedFiles {
      */
     public TlsFiles certificate(PeerIdentity identity) throws IOException {
         return certificates.of(identity);
+    }
+
+    /**
+     * Like {@link #certificate}, for a gateway that also presents it to S3 clients. The disks keep
+     * a copy, because browsers remember the certificate that a user has accepted.
+     *
+     * @param hosts the names and addresses to cover; only the first call sets them
+     */
+    public synchronized TlsFiles endpointCertificate(PeerIdentity gateway, List<String> hosts)
+            throws IOException {
+        TlsFiles files = CertificateAuthority.files(run.pki(), gateway);
+        if (endpointFiles.isEmpty()) {
+            List<String> names =
+                    Stream.of(files.certificate(), files.key())
+                            .map(file -> run.shared().relativize(file).toString())
+                            .toList();
+            List<Map<String, String>> copies = new CopyOnWriteArrayList<>();
+            disks.writeToAll(disk -> {
+                try {
+                    copies.add(read(disk.shared(), names));
+                } catch (IOException e) {
+                    LOG.debug("cannot read the endpoint's certificate on {}", disk, e);
+                }
+            });
+            for (Map<String, String> copy : copies) {
+                write(run.shared(), copy);
+            }
+            certificates.setEndpoint(gateway, hosts);
+            endpointFiles = names;
+            refreshDisks();
+        }
+        return files;
     }
 
     /** Recreates whatever is missing from the run directory, and renews certificates when due. */
@@ -202,8 +243,13 @@ public final class SharedFiles {
 
     /** Reads the plain files in a directory, by relative path. */
     static Map<String, String> read(Path directory) throws IOException {
+        return read(directory, SharedState.FILES);
+    }
+
+    private static Map<String, String> read(Path directory, Iterable<String> names)
+            throws IOException {
         Map<String, String> files = new TreeMap<>();
-        for (String name : SharedState.FILES) {
+        for (String name : names) {
             if (Files.exists(directory.resolve(name))) {
                 files.put(name, Files.readString(directory.resolve(name)));
             }
@@ -231,6 +277,19 @@ public final class SharedFiles {
     private void store(Disk disk, Ledger next) throws IOException {
         if (!keyless.contains(disk)) {
             write(disk.shared(), next);
+            writeLocal(run, disk.shared(), endpointFiles);
+        }
+    }
+
+    /** Writes the files that other machines do not share. A full disk works without them. */
+    private static void writeLocal(RunDirectory run, Path directory, List<String> copied) {
+        try {
+            writeIfDifferent(
+                    directory.resolve(RunDirectory.POINTER),
+                    run.root().toAbsolutePath().toString());
+            write(directory, read(run.shared(), copied));
+        } catch (IOException e) {
+            LOG.debug("cannot update {}", directory, e);
         }
     }
 

@@ -27,6 +27,8 @@ class ServerInfoTest {
                         1L << 41,
                         "::1",
                         "http://[::1]:9",
+                        "https://h",
+                        "/s3.crt",
                         "http://h:8",
                         "jdbc:postgresql:db",
                         "prod.",
@@ -46,7 +48,8 @@ class ServerInfoTest {
             long pid = Long.parseLong(parent.inputReader().readLine());
             ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
             long startedMs = child.info().startInstant().orElseThrow().toEpochMilli();
-            var server = new ServerInfo(MACHINE, pid, startedMs, "", "", "", "", "", List.of());
+            var server =
+                    new ServerInfo(MACHINE, pid, startedMs, "", "", "", "", "", "", "", List.of());
             await().until(server::runs);
 
             child.destroyForcibly();

@@ -115,7 +115,9 @@ final class TestMachine implements AutoCloseable, Departures {
                         .load()
                         .machine();
         service = PeerService.start(config, store(), files(), this, fatal::complete, clock);
-        run().announce(ServerInfo.ofThisProcess(identity, address, "", "", "", "", List.of()));
+        run().announce(
+                        ServerInfo.ofThisProcess(
+                                identity, address, "", "", "", "", "", "", List.of()));
         return this;
     }
 

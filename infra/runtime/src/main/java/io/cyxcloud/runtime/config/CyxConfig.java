@@ -344,7 +344,8 @@ public record CyxConfig(
                                     + " objects and whether ACLs apply")
                     @Default("BucketOwnerEnforced")
                     String ownership,
-            @Doc("PEM file with the endpoint's TLS certificate chain; empty: plain HTTP")
+            @Doc(
+                            "PEM file with the endpoint's TLS certificate chain, or self-signed (server only); empty: plain HTTP")
                     @Default("")
                     String tlsCertificate,
             @Doc("PEM file with the certificate's private key, unencrypted") @Default("")
@@ -416,7 +417,7 @@ public record CyxConfig(
                     @Default("")
                     String gateway,
             @Doc(
-                            "S3 endpoint in share links: a URL, or a port on the host that the browser uses; empty: the gateway's port")
+                            "S3 endpoint in share links and presigned URLs: a URL, or a port on the host that the browser uses; empty: the gateway's port")
                     @Default("")
                     String publicEndpoint,
             @Doc("issuer URL for sign-in by OpenID Connect; empty: key pairs only") @Default("")

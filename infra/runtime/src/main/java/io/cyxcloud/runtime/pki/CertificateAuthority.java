@@ -55,7 +55,9 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  */
 public final class CertificateAuthority {
     private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
-    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825);
+
+    /** Apple's clients reject a server certificate that is valid for more than 825 days in all. */
+    private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(824);
 
     /** Certificates are backdated by this much to tolerate clock skew between machines. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);

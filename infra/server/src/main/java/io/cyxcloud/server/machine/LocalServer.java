@@ -14,16 +14,22 @@ import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A server that runs on this machine, as the commands of the same user (or root) see it. */
 public record LocalServer(RunDirectory run, ServerInfo info) {
+    /** How many entries of a directory are tried as disks. */
+    private static final int ENTRIES_MAX = 1_000;
+
     /**
      * Returns the server that runs on this machine, if there is one.
      *
@@ -46,8 +52,32 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
      * else the only one whose first disk is directly under it.
      */
     public static Optional<LocalServer> ofDisk(Map<String, String> environment, Path directory) {
+        return select(running(environment), directory)
+                .or(() -> select(pointedToBy(directory), directory));
+    }
+
+    /** Finds servers that were started in another environment. */
+    private static List<LocalServer> pointedToBy(Path directory) {
+        if (DiskLabel.existsIn(directory)) {
+            return serversIn(RunDirectory.ofDisk(directory).stream());
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            // In a directory such as /tmp, any user can add a disk.
+            boolean isShared =
+                    Files.getPosixFilePermissions(directory)
+                            .contains(PosixFilePermission.OTHERS_WRITE);
+            return serversIn(
+                    entries.limit(ENTRIES_MAX)
+                            .flatMap(disk -> RunDirectory.ofDisk(disk).stream())
+                            .filter(run -> !isShared || run.belongsToThisUser())
+                            .distinct());
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<LocalServer> select(List<LocalServer> servers, Path directory) {
         String path = directory.toAbsolutePath().normalize().toString();
-        List<LocalServer> servers = running(environment);
         List<LocalServer> listing =
                 servers.stream().filter(one -> one.info.directories().contains(path)).toList();
         if (listing.size() == 1) {
@@ -96,12 +126,24 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
                 .setIfAbsent("kafka.topicPrefix", info.topicPrefix())
                 .setIfAbsent("tls.certificate", certificate.certificate().toString())
                 .setIfAbsent("tls.key", certificate.key().toString())
-                .setIfAbsent("tls.authority", certificate.authority().toString());
+                .setIfAbsent("tls.authority", certificate.authority().toString())
+                .setIfAbsent("console.gateway", info.endpoint());
+        endpointCertificate()
+                .ifPresent(file -> loader.set("gateway.tlsCertificate", file.toString(), "server"));
+    }
+
+    /** Returns the certificate file of the S3 endpoint and the console, if they use TLS. */
+    public Optional<Path> endpointCertificate() {
+        return Optional.of(info.certificate()).filter(path -> !path.isEmpty()).map(run::locate);
     }
 
     private static List<LocalServer> running(Map<String, String> environment) {
-        return RunDirectory.running(environment).stream()
-                .flatMap(run -> run.serverInfo().map(info -> new LocalServer(run, info)).stream())
+        return serversIn(RunDirectory.running(environment).stream());
+    }
+
+    private static List<LocalServer> serversIn(Stream<RunDirectory> runs) {
+        return runs.flatMap(
+                        run -> run.serverInfo().map(info -> new LocalServer(run, info)).stream())
                 .toList();
     }
 }

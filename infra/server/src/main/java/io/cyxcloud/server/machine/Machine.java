@@ -26,6 +26,7 @@ import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
+import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.runtime.config.sections.SchemaSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
@@ -301,6 +302,13 @@ public final class Machine implements AutoCloseable {
         return files.disks().healthy().getFirst().shared().resolve("credentials");
     }
 
+    /** Returns the file that clients must trust, if the certificate is self-signed. */
+    public Optional<Path> authorityFile() {
+        return SelfSignedTls.isEnabled(config)
+                ? Optional.of(credentialsFile().resolveSibling("pki/ca.crt"))
+                : Optional.empty();
+    }
+
     /** Describes the directories and known disks that are out of service, one per line. */
     public List<String> diskProblems() {
         List<String> problems = new ArrayList<>(files.disks().problems());
@@ -433,6 +441,8 @@ public final class Machine implements AutoCloseable {
     private void announce() throws IOException {
         String local = MachineFiles.localAddress(config);
         String gatewayHost = MachineFiles.gatewayHost(options, config);
+        CyxConfig planned = plan.shared().load();
+        String certificate = planned.gateway().tlsCertificate();
         files.run()
                 .announce(
                         ServerInfo.ofThisProcess(
@@ -442,6 +452,10 @@ public final class Machine implements AutoCloseable {
                                         scheme(),
                                         gatewayHost.equals("0.0.0.0") ? local : gatewayHost,
                                         config.gateway().port()),
+                                ConsoleSection.advertisedEndpoint(planned, address()).toString(),
+                                certificate.isEmpty()
+                                        ? ""
+                                        : Path.of(certificate).toAbsolutePath().toString(),
                                 consoleUrl(),
                                 config.projection().jdbcUrl(),
                                 config.kafka().topicPrefix(),
@@ -450,7 +464,8 @@ public final class Machine implements AutoCloseable {
 
     /** Before the start, the roster still has the address of the previous one. */
     private String address() {
-        return OwnAddress.choose(config.machine().address(), files.roster());
+        return ConsoleSection.certifiedHost(
+                config, OwnAddress.choose(config.machine().address(), files.roster()));
     }
 
     private String scheme() {

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.machine;
 
+import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.Roster;
@@ -7,6 +8,7 @@ import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.log.LogReplicas;
+import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -162,6 +164,15 @@ final class MachinePlan {
 
     ConfigLoader role(PeerRole role, String name) throws IOException {
         ConfigLoader config = base.copy();
+        if (SelfSignedTls.isEnabled(given)) {
+            TlsFiles endpoint =
+                    files.endpointCertificate(
+                            new PeerIdentity(PeerRole.GATEWAY, roster.identity().name()),
+                            SelfSignedTls.hosts(
+                                    given, OwnAddress.choose(given.machine().address(), roster)));
+            config.set("gateway.tlsCertificate", endpoint.certificate().toString(), ORIGIN)
+                    .set("gateway.tlsKey", endpoint.key().toString(), ORIGIN);
+        }
         connection(roster.current(), run).forEach((key, value) -> config.set(key, value, ORIGIN));
         return config.tls(files.certificate(new PeerIdentity(role, name)), ORIGIN);
     }

@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
+import io.cyxcloud.jobs.s3client.http.GatewayTrust;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.auth.core.RequestSigner;
@@ -16,7 +17,8 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Locale;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -32,7 +34,13 @@ public record S3Connection(
         URI endpoint,
         String region,
         AwsCredentialsProvider credentials,
-        @Nullable TrustManagerFactory trust) {
+        @Nullable X509ExtendedTrustManager trust) {
+    /** Returns a copy that also accepts exactly the certificate in a file, at any address. */
+    public S3Connection pinning(Path certificate) {
+        return new S3Connection(
+                endpoint, region, credentials, new GatewayTrust(certificate, trust));
+    }
+
     /** Returns a signer with the current credentials. */
     public RequestSigner signer(String service) {
         AwsCredentials key = credentials.resolveCredentials();
@@ -82,7 +90,7 @@ public record S3Connection(
                 return SSLContext.getDefault();
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the JDK does not provide TLS", e);
@@ -90,7 +98,7 @@ public record S3Connection(
     }
 
     /** Reads a PEM file of authorities. Throws {@link OperatorException} if it has none. */
-    public static TrustManagerFactory readAuthorities(Path bundle) {
+    public static X509ExtendedTrustManager readAuthorities(Path bundle) {
         try (InputStream in = Files.newInputStream(bundle)) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -101,10 +109,7 @@ public record S3Connection(
             if (store.size() == 0) {
                 throw new OperatorException("the CA bundle " + bundle + " contains no certificate");
             }
-            TrustManagerFactory trust =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            return trust;
+            return GatewayTrust.ofStore(store);
         } catch (IOException | GeneralSecurityException e) {
             throw new OperatorException(
                     "cannot read the CA bundle %s as PEM certificates (%s)".formatted(bundle, e),

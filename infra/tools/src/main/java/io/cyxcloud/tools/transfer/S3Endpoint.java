@@ -34,7 +34,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -297,12 +296,6 @@ public final class S3Endpoint implements AutoCloseable {
 
     /** Describes a failure for the user. */
     static String text(IOException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SSLHandshakeException) {
-                return "the TLS handshake failed (%s). For a private authority, set --ca-bundle or AWS_CA_BUNDLE"
-                        .formatted(cause.getMessage());
-            }
-        }
         return switch (failure) {
             // A response to HEAD has no error code.
             case RejectedRequestException e

@@ -2,8 +2,20 @@ package io.cyxcloud.runtime.config.sections;
 
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the settings that lead from the console to the S3 endpoint. */
@@ -25,10 +37,7 @@ public final class ConsoleSection {
                 switch (gateway.host()) {
                     case "0.0.0.0" -> "127.0.0.1";
                     case "::" -> "[::1]";
-                    default ->
-                            gateway.host().matches("[^\\[]*:.*")
-                                    ? "[" + gateway.host() + "]"
-                                    : gateway.host();
+                    default -> bracketed(gateway.host());
                 };
         String scheme = gateway.tlsCertificate().isEmpty() ? "http" : "https";
         return origin("gateway.host", scheme + "://" + host + ":" + port);
@@ -47,10 +56,59 @@ public final class ConsoleSection {
         URI gateway = gateway(config);
         String host =
                 authority == null ? gateway.getHost() : authority.replaceFirst(":[0-9]*$", "");
+        host = bracketed(certifiedHost(config, host));
         int port = given.isEmpty() ? gateway.getPort() : Integer.parseInt(given);
         return origin(
                 "console.publicEndpoint",
                 gateway.getScheme() + "://" + host + (port < 0 ? "" : ":" + port));
+    }
+
+    /** Returns the S3 endpoint for links that are made on the machine with this address. */
+    public static URI advertisedEndpoint(CyxConfig config, String address) {
+        // A published port belongs to a container's host, and not to the container's address.
+        boolean isReachable =
+                config.console().publicEndpoint().isEmpty()
+                        && config.console().gateway().isEmpty()
+                        && List.of("0.0.0.0", "::").contains(config.gateway().host());
+        return publicEndpoint(config, isReachable ? bracketed(address) : null);
+    }
+
+    /**
+     * Replaces an IP address or localhost with a name from the endpoint's certificate, if clients
+     * would reject the certificate at that address. Reads the certificate's file.
+     */
+    public static String certifiedHost(CyxConfig config, String host) {
+        String file = config.gateway().tlsCertificate();
+        if (file.isEmpty() || !host.matches("localhost|[0-9.]+|.*:.*")) {
+            return host;
+        }
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            var certificate =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(in);
+            var alternatives = certificate.getSubjectAlternativeNames();
+            List<String> names =
+                    Stream.ofNullable(alternatives)
+                            .flatMap(Collection::stream)
+                            .map(name -> String.valueOf(name.get(1)))
+                            .filter(name -> name.matches("[A-Za-z0-9.-]*[A-Za-z0-9]|[0-9a-f:]+"))
+                            .sorted(Comparator.comparing(ConsoleSection::isLoopback))
+                            .toList();
+            String listed =
+                    host.contains(":") ? InetAddress.ofLiteral(host).getHostAddress() : host;
+            return names.isEmpty() || names.contains(listed) ? host : names.getFirst();
+        } catch (IOException | CertificateException | IllegalArgumentException e) {
+            return host; // the gateway reports an unusable file
+        }
+    }
+
+    /** Returns whether a host is localhost or a loopback address. */
+    public static boolean isLoopback(String host) {
+        return host.matches("localhost|127\\.[0-9.]+|\\[?[0:]+:1]?");
+    }
+
+    private static String bracketed(String host) {
+        return host.matches("[^\\[]*:.*") ? "[" + host + "]" : host;
     }
 
     /**

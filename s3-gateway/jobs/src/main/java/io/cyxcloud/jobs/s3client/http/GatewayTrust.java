@@ -22,11 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a TLS server is a gateway. A gateway's certificate rarely names the address at
- * which the console reaches it, so the certificate in {@code gateway.tlsCertificate} is trusted at
- * any address. Any other must be valid for the host name, according to the JVM's trust store.
- * Thread-safe.
+ * which the console, a job or a local command reaches it, so the certificate in {@code
+ * gateway.tlsCertificate} is trusted at any address. Any other must be valid for the host name, and
+ * come from a trusted authority. Thread-safe.
  */
-final class GatewayTrust extends X509ExtendedTrustManager {
+public final class GatewayTrust extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayTrust.class);
 
     /** A gateway serves the previous certificate until it has loaded a renewed one. */
@@ -36,17 +36,27 @@ final class GatewayTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager standard;
     private final Deque<Certificate> pinned = new ArrayDeque<>();
 
-    GatewayTrust(@Nullable Path file) {
+    /**
+     * Reads the gateway's certificate.
+     *
+     * @param authorities verifies other certificates; null for the JVM's trust store
+     */
+    public GatewayTrust(@Nullable Path file, @Nullable X509ExtendedTrustManager authorities) {
         this.file = file;
+        this.standard = authorities == null ? ofStore(null) : authorities;
+        reload();
+    }
+
+    /** Returns the standard verification with a trust store, or with the JVM's if it is null. */
+    public static X509ExtendedTrustManager ofStore(@Nullable KeyStore store) {
         try {
             TrustManagerFactory factory =
                     TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init((KeyStore) null);
-            this.standard = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot load the JVM's trust store", e);
+            throw new IllegalStateException("cannot load the trust store", e);
         }
-        reload();
     }
 
     private synchronized void reload() {

@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ public final class RawS3Client implements AutoCloseable {
     public record Route(
             URI endpoint,
             Supplier<RequestSigner> signers,
-            @Nullable TrustManagerFactory trust,
+            @Nullable X509ExtendedTrustManager trust,
             @Nullable URI proxy,
             Duration silenceMax) {}
 
@@ -162,7 +162,7 @@ public final class RawS3Client implements AutoCloseable {
         return options(
                 endpoint,
                 endpoint.getScheme().equals("https")
-                        ? TrustOptions.wrap(new GatewayTrust(certificate))
+                        ? TrustOptions.wrap(new GatewayTrust(certificate, null))
                         : null);
     }
 

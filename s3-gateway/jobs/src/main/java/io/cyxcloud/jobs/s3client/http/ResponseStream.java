@@ -125,7 +125,10 @@ public final class ResponseStream extends InputStream {
                     .get(2L * IDLE_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(
-                    e.getCause() == null ? "timed out" : e.getCause().getMessage(), e);
+                    e.getCause() == null
+                            ? "timed out"
+                            : TlsFailures.explain(e).orElse(e.getCause().getMessage()),
+                    e);
         } catch (InterruptedException e) {
             throw interrupted();
         }
