@@ -196,8 +196,9 @@ public final class HttpAdminClient implements AdminClient {
                     e instanceof ConnectException
                             ? "cannot connect to %s; check the endpoint and that the server is running"
                                     .formatted(origin)
-                            : "no response from %s (%s); a requested change may still be applied"
-                                    .formatted(origin, e));
+                            : "no response from %s (%s); a requested change may still be applied%s"
+                                    .formatted(
+                                            origin, e, TlsFailures.adviceIfClosed(request.uri())));
         }
     }
 

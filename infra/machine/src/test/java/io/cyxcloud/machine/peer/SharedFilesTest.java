@@ -44,12 +44,14 @@ class SharedFilesTest {
             assertThat(certificate(machine.restart(), "a.lan")).isEqualTo(first);
             X509Certificate renamed = certificate(machine.restart(), "b.lan");
             assertThat(renamed.getSubjectAlternativeNames()).contains(List.of(2, "b.lan"));
-
-            }
-Path stored = home.resolve("d1/cluster/pki/gateway-m1.crt");
-X509Certificate due = PemFiles.readCertificate(stored);
-new LocalCertificates(stored.resolveSibling(""), Clock.offset(Clock.systemUTC(), Duration.ofDays(800))).setEndpoint(GATEWAY, List.of("b.lan"));
-assertThat(PemFiles.readCertificate(stored).getNotAfter()).isAfter(due.getNotAfter());
+        }
+        Path stored = home.resolve("d1/cluster/pki/gateway-m1.crt");
+        X509Certificate due = PemFiles.readCertificate(stored);
+        new LocalCertificates(
+                        stored.resolveSibling(""),
+                        Clock.offset(Clock.systemUTC(), Duration.ofDays(800)))
+                .setEndpoint(GATEWAY, List.of("b.lan"));
+        assertThat(PemFiles.readCertificate(stored).getNotAfter()).isAfter(due.getNotAfter());
     }
 
     private static X509Certificate certificate(TestMachine machine, String host)

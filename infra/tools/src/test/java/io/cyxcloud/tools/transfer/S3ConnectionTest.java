@@ -52,6 +52,9 @@ class S3ConnectionTest {
         assertFails(serve(valid, expired, true), "--ca-bundle");
         assertFails(serve(expired, expired, true), "Renew it");
         assertFails(serve(valid, valid, false), "Use http://");
+        S3Connection tls = serve(valid, valid, true);
+        URI plain = URI.create("http://" + tls.endpoint().getAuthority());
+        assertFails(new S3Connection(plain, tls.region(), tls.credentials(), null), "use https://");
     }
 
     private TlsFiles issue(String name, int daysAgo) throws IOException {

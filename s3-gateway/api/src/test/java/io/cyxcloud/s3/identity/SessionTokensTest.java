@@ -36,7 +36,11 @@ class SessionTokensTest {
 
     private static SessionToken token(String owner, String role, String sourceKey) {
         return new SessionToken(
-                "s", owner, new Session(role, role.isEmpty() ? "" : "name", sourceKey, 1), EXPIRES_MS, "");
+                "s",
+                owner,
+                new Session(role, role.isEmpty() ? "" : "name", sourceKey, 1),
+                EXPIRES_MS,
+                "");
     }
 
     private static void assertRejected(String code, ThrowingCallable call) {

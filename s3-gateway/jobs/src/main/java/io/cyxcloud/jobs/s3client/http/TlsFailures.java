@@ -1,5 +1,6 @@
 package io.cyxcloud.jobs.s3client.http;
 
+import java.net.URI;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -37,5 +38,10 @@ public final class TlsFailures {
                     };
         }
         return Optional.ofNullable(reason).map("the TLS handshake failed: "::concat);
+    }
+
+    /** Returns text to append to an error, because a TLS port drops plain HTTP without a reply. */
+    public static String adviceIfClosed(URI endpoint) {
+        return endpoint.getScheme().equals("http") ? ". If the server uses TLS, use https://" : "";
     }
 }
