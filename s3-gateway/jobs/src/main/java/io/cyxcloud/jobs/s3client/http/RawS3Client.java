@@ -17,7 +17,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -377,14 +376,7 @@ public final class RawS3Client implements AutoCloseable {
                 request.exceptionHandler(_ -> {}),
                 request.response()
                         .map(response -> new ResponseStream(context, response))
-                        .recover(failure -> Future.failedFuture(withAdvice(failure))));
-    }
-
-    private Throwable withAdvice(Throwable failure) {
-        return failure instanceof HttpClosedException
-                ? new IOException(
-                        failure.getMessage() + TlsFailures.adviceIfClosed(endpoint), failure)
-                : failure;
+                        .recover(failure -> TlsFailures.withAdvice(failure, endpoint)));
     }
 
     /** Returns the body of a small response. */

@@ -1,5 +1,8 @@
 package io.cyxcloud.jobs.s3client.http;
 
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpClosedException;
+import java.io.IOException;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -43,5 +46,12 @@ public final class TlsFailures {
     /** Returns text to append to an error, because a TLS port drops plain HTTP without a reply. */
     public static String adviceIfClosed(URI endpoint) {
         return endpoint.getScheme().equals("http") ? ". If the server uses TLS, use https://" : "";
+    }
+
+    static <T> Future<T> withAdvice(Throwable failure, URI endpoint) {
+        return Future.failedFuture(
+                failure instanceof HttpClosedException
+                        ? new IOException(failure.getMessage() + adviceIfClosed(endpoint), failure)
+                        : failure);
     }
 }
