@@ -134,6 +134,7 @@ public final class ServerCommand implements Callable<Integer> {
                     "With --accept-loss: also lose any writes that only the log's backup has, if it cannot be read.")
     private boolean isWithoutBackup;
 
+    @Mixin private TlsOptions tls = new TlsOptions();
     @Mixin private ConfigOptions config = new ConfigOptions();
 
     @Override
@@ -235,6 +236,7 @@ public final class ServerCommand implements Callable<Integer> {
         if (!buckets.isEmpty()) {
             loader.set("machine.buckets", String.join(",", buckets), "--bucket");
         }
+        tls.applyTo(loader);
         return loader;
     }
 
@@ -277,7 +279,8 @@ public final class ServerCommand implements Callable<Integer> {
                     lines.add("secret key  " + root.secret());
                 });
         lines.add("credentials in " + machine.credentialsFile());
-        lines.add("details     in " + logFile);
+        machine.authorityFile().ifPresent(file -> lines.add("clients must trust " + file));
+lines.add("details     in " + logFile);
         lines.add("budget      " + machine.memory());
         lines.addAll(machine.status(ClusterStatusReader.PATIENCE).summary());
         return String.join("\n  ", lines);

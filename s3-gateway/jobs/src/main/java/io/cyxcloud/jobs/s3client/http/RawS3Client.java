@@ -39,7 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,7 @@ public final class RawS3Client implements AutoCloseable {
     public record Route(
             URI endpoint,
             Supplier<RequestSigner> signers,
-            @Nullable TrustManagerFactory trust,
+            @Nullable X509ExtendedTrustManager trust,
             @Nullable URI proxy,
             Duration silenceMax) {}
 
@@ -163,7 +163,7 @@ public final class RawS3Client implements AutoCloseable {
         return options(
                 endpoint,
                 endpoint.getScheme().equals("https")
-                        ? TrustOptions.wrap(new GatewayTrust(certificate))
+                        ? TrustOptions.wrap(new GatewayTrust(certificate, null))
                         : null);
     }
 
@@ -379,7 +379,9 @@ public final class RawS3Client implements AutoCloseable {
     private Exchange exchange(HttpClientRequest request) {
         return new Exchange(
                 request.exceptionHandler(_ -> {}),
-                request.response().map(response -> new ResponseStream(context, response)));
+                request.response()
+                        .map(response -> new ResponseStream(context, response))
+                        .recover(failure -> TlsFailures.withAdvice(failure, endpoint)));
     }
 
     /** Returns the body of a small response. */
