@@ -1,6 +1,7 @@
 """MinIO's client, with the alias that the recipe creates."""
 
 import json
+import shutil
 
 from clientchecks.current.shared import BUCKET, MIB, fetch, make_file
 from clientchecks.harness import require_equal, run, same_trees, sha256
@@ -39,4 +40,20 @@ def versions_and_undo():
     mc("rb", "--force", bucket)
 
 
-CHECKS = [rename_and_mirror_back, multipart_upload_with_tags_and_a_share, versions_and_undo]
+def unpack_an_archive_and_find_by_tags_and_metadata():
+    bucket = "cyx/mc-snowball"
+    mc("mb", "-p", bucket)
+    mc("cp", "--attr", "snowball-auto-extract=true", shutil.make_archive("archive", "gztar", "photos"), bucket)
+    require_equal(run("mc", "cat", f"{bucket}/cat.jpg"), "cat.jpg" * 7)
+    mc("cp", "--tags", "team=red", "--attr", "team=red", "photos/cat.jpg", f"{bucket}/marked")
+    for option in ("--tags", "--metadata"):
+        require_equal([one["key"] for one in mc("find", bucket, option, "team=red")], [f"{bucket}/marked"])
+    mc("rb", "--force", bucket)
+
+
+CHECKS = [
+    rename_and_mirror_back,
+    multipart_upload_with_tags_and_a_share,
+    versions_and_undo,
+    unpack_an_archive_and_find_by_tags_and_metadata,
+]

@@ -71,7 +71,8 @@ public enum AttributePath {
                 carry(lock, retention, fresh.retention()),
                 carry(Attribute.LEGAL_HOLD, source.legalHold(), fresh.legalHold()),
                 carry(Attribute.GRANTS, source.acl(), carry(Attribute.OWNER, owner, fresh.acl())),
-                carry(key, source.encryption(), fresh.encryption()));
+                carry(key, source.encryption(), fresh.encryption()),
+                carry(Attribute.LEGAL_HOLD, source.legalHoldOff(), fresh.legalHoldOff()));
     }
 
     /**

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param legalHold whether a legal hold prevents deletion
  * @param acl owner and grants; null for access by the bucket owner only
  * @param encryption the key that wraps the data keys; null for the cluster's default key
+ * @param legalHoldOff whether the legal hold was set to OFF, which S3 distinguishes from never set
  */
 public record ObjectAttributes(
         String storageClass,
@@ -25,7 +26,8 @@ public record ObjectAttributes(
         @Nullable Retention retention,
         boolean legalHold,
         @Nullable Acl acl,
-        @Nullable Encryption encryption) {
+        @Nullable Encryption encryption,
+        boolean legalHoldOff) {
     /** The header with the location to which website requests for the object are redirected. */
     public static final String REDIRECT = "x-amz-website-redirect-location";
 
@@ -39,7 +41,8 @@ public record ObjectAttributes(
                     null,
                     false,
                     null,
-                    null);
+                    null,
+                    false);
 
     public ObjectAttributes {
         headers = Map.copyOf(headers);
@@ -52,39 +55,100 @@ public record ObjectAttributes(
         return retention != null || legalHold;
     }
 
+    /** Returns whether a legal hold was ever set, to ON or OFF. */
+    public boolean hasLegalHoldStatus() {
+        return legalHold || legalHoldOff;
+    }
+
     /** Returns these attributes with other headers and user metadata. */
     public ObjectAttributes withMetadata(Map<String, String> system, Map<String, String> user) {
         return new ObjectAttributes(
-                storageClass, system, user, tags, retention, legalHold, acl, encryption);
+                storageClass,
+                system,
+                user,
+                tags,
+                retention,
+                legalHold,
+                acl,
+                encryption,
+                legalHoldOff);
     }
 
     public ObjectAttributes withStorageClass(String value) {
         return new ObjectAttributes(
-                value, headers, userMetadata, tags, retention, legalHold, acl, encryption);
+                value,
+                headers,
+                userMetadata,
+                tags,
+                retention,
+                legalHold,
+                acl,
+                encryption,
+                legalHoldOff);
     }
 
     public ObjectAttributes withTags(Map<String, String> value) {
         return new ObjectAttributes(
-                storageClass, headers, userMetadata, value, retention, legalHold, acl, encryption);
+                storageClass,
+                headers,
+                userMetadata,
+                value,
+                retention,
+                legalHold,
+                acl,
+                encryption,
+                legalHoldOff);
     }
 
     public ObjectAttributes withRetention(@Nullable Retention value) {
         return new ObjectAttributes(
-                storageClass, headers, userMetadata, tags, value, legalHold, acl, encryption);
+                storageClass,
+                headers,
+                userMetadata,
+                tags,
+                value,
+                legalHold,
+                acl,
+                encryption,
+                legalHoldOff);
     }
 
     public ObjectAttributes withLegalHold(boolean value) {
         return new ObjectAttributes(
-                storageClass, headers, userMetadata, tags, retention, value, acl, encryption);
+                storageClass,
+                headers,
+                userMetadata,
+                tags,
+                retention,
+                value,
+                acl,
+                encryption,
+                !value);
     }
 
     public ObjectAttributes withAcl(@Nullable Acl value) {
         return new ObjectAttributes(
-                storageClass, headers, userMetadata, tags, retention, legalHold, value, encryption);
+                storageClass,
+                headers,
+                userMetadata,
+                tags,
+                retention,
+                legalHold,
+                value,
+                encryption,
+                legalHoldOff);
     }
 
     public ObjectAttributes withEncryption(@Nullable Encryption value) {
         return new ObjectAttributes(
-                storageClass, headers, userMetadata, tags, retention, legalHold, acl, value);
+                storageClass,
+                headers,
+                userMetadata,
+                tags,
+                retention,
+                legalHold,
+                acl,
+                value,
+                legalHoldOff);
     }
 }

@@ -66,6 +66,7 @@ public final class S3Gateway implements AutoCloseable {
                         System::currentTimeMillis,
                         UUID::randomUUID,
                         config.ownership(),
+                        config.ignorePublicAcls(),
                         credentials,
                         config.customerKeysInClear(),
                         config.lifecycleDayMs(),

@@ -270,6 +270,8 @@ class DroppedInputIT {
         assertThat(post("If-None-Match", "*")).isEqualTo(412);
         assertThat(post("x-amz-checksum-xxhash64", "AAAAAAAAAAA=")).isEqualTo(400);
         assertThat(post("Content-MD5", "AAAAAAAAAAAAAAAAAAAAAA==")).isEqualTo(400);
+        assertThat(post("x-minio-fanout-list", "{}\n")).isEqualTo(501);
+        assertThat(post("x-amz-meta-snowball-auto-extract", "true")).isEqualTo(501);
         assertThat(post("tagging", "<Tagging><TagSet/><Future/></Tagging>")).isEqualTo(400);
         for (String name : List.of("x-amz-checksum-future", "x-amz-copy-source", "x-amz-future")) {
             assertThat(post(name, bucket + "/k")).as(name).isEqualTo(501);

@@ -50,11 +50,11 @@ final class ObjectCalls {
                     """,
                     """
                     x-amz-object-lock-mode=GOVERNANCE x-amz-object-lock-event-hold=ON
-                    x-amz-object-lock-event-hold-duration-days=1
+                    x-amz-object-lock-event-hold-duration-days=1 x-amz-object-lock-legal-hold=OFF
                     """,
                     """
                     x-amz-object-lock-mode=GOVERNANCE x-amz-object-lock-event-hold=ON
-                    x-amz-object-lock-event-hold-duration-years=1
+                    x-amz-object-lock-event-hold-duration-years=1 x-amz-object-lock-legal-hold=OFF
                     """,
                     """
                     x-amz-object-lock-mode=GOVERNANCE x-amz-object-lock-legal-hold=ON

@@ -132,6 +132,7 @@ final class ProbedGateway {
                 valid("CreateMultipartUpload")
                         .with("x-amz-checksum-algorithm", "CRC32")
                         .with("x-amz-storage-class", "GLACIER")
+                        .with("x-amz-object-lock-legal-hold", "OFF")
                         .with("x-amz-object-lock-mode", "COMPLIANCE")
                         .with("x-amz-object-lock-retain-until-date", "2998-01-01T00:00:00Z");
         uploadId = prepare(create).replaceAll("(?s).*<UploadId>(.*)</UploadId>.*", "$1");

@@ -241,6 +241,10 @@ class RequestModelTest {
                     expectRejected(api, valid.with(name, "1"), 501, name.replace("?", ""));
                 }
             }
+            for (String name :
+                    List.of("x-minio-extract", "?x-minio-source-mtime", "?replication-metrics")) {
+                expectRejected(api, valid.with(name, "1"), 501, name.replace("?", ""));
+            }
             expect(api, valid.with("x-proxy-trace", "1").with("?x-id", api.name()), plain::equals);
             expectRejected(api, valid.with("?x-id", "FutureOperation"), 501, "FutureOperation");
         }

@@ -344,6 +344,10 @@ public record CyxConfig(
                                     + " objects and whether ACLs apply")
                     @Default("BucketOwnerEnforced")
                     String ownership,
+            @Doc(
+                            "accept uploads with a public canned ACL, such as public-read, and keep the objects private, as MinIO does")
+                    @Default("false")
+                    boolean ignorePublicAcls,
             @Doc("PEM file with the endpoint's TLS certificate chain; empty: plain HTTP")
                     @Default("")
                     String tlsCertificate,

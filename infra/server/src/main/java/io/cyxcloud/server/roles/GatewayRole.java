@@ -420,6 +420,7 @@ final class GatewayRole {
                 new Addressing(config.gateway().domains(), config.gateway().websiteDomains()),
                 defaults.root(),
                 ownership(config.gateway().ownership()),
+                config.gateway().ignorePublicAcls(),
                 config.ingest().inlineSizeMax().toInt(),
                 defaults.headerBytesMax(),
                 budget.gatewayEventLoops(),

@@ -89,6 +89,7 @@ final class WorkerStorage implements AutoCloseable {
                         System::currentTimeMillis,
                         UUID::randomUUID,
                         Ownership.BUCKET_OWNER_ENFORCED,
+                        false,
                         credentials,
                         false,
                         config.metadata().lifecycleDay().toMillis(),

@@ -341,7 +341,16 @@ final class AnnotationLifetimeTest {
         TestRestore.run(at.restore(then, () -> {}));
         assertThat(at.current("k").version().attributes())
                 .isEqualTo(
-                        locked.withAcl(Acl.ofOwner("o")).withRetention(null).withLegalHold(false));
+                        new ObjectAttributes(
+                                locked.storageClass(),
+                                locked.headers(),
+                                locked.userMetadata(),
+                                locked.tags(),
+                                null,
+                                false,
+                                Acl.ofOwner("o"),
+                                locked.encryption(),
+                                false));
     }
 
     private void grant(String reader) {

@@ -43,6 +43,12 @@ public record RequestAuthorizer(
      */
     public static final String INTERNAL_HEADER = "x-cyx-internal";
 
+    /** Returns the authorizer of another request from the same sender. */
+    public RequestAuthorizer withHead(RequestHead other) {
+        return new RequestAuthorizer(
+                policies, authentication, other, peer, regions, nowMs, staleOk, onEvaluation);
+    }
+
     /** Returns whether the sender has all required permissions in the bucket. */
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
         Requester requester = requester();

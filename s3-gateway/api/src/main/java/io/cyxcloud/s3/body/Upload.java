@@ -94,6 +94,11 @@ public final class Upload implements BodySource {
         return of(wire, headers, signature, checks);
     }
 
+    /** Returns the upload of a piece of a request's body, which has no digests of its own. */
+    public static Upload of(BodySource piece, long lengthBytes) {
+        return new Upload(piece, null, new BodyChecks(null, null, null, null), lengthBytes);
+    }
+
     private static Upload of(
             RequestBody wire, Headers headers, Authentication signature, BodyChecks checks) {
         if (!(signature.payload() instanceof PayloadMode.Streaming mode)) {

@@ -41,6 +41,12 @@ public final class DeleteBucket implements OperationHandler {
             abortUploads(call, row.bucket());
             reply = backend.metadata().deleteBucket(row.name());
         }
+        if (isNotEmpty(reply) && call.headers().has("x-minio-force-delete")) {
+            throw S3Error.BUCKET_NOT_EMPTY
+                    .failure(
+                            "x-minio-force-delete does not delete objects. Delete all versions first.")
+                    .with("BucketName", row.name());
+        }
         if (reply instanceof BucketReply.BucketRejected rejected) {
             throw S3ErrorMapper.of(rejected.reason(), rejected.detail())
                     .with("BucketName", row.name());

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param addressing how host names map to buckets and websites
  * @param root the root access key from the configuration
  * @param ownership default object ownership of new buckets
+ * @param ignorePublicAcls whether an upload with a public canned ACL is stored as private
  * @param inlineSizeBytesMax bodies up to this size are stored in the log; must match the data path
  * @param headerBytesMax limit on the request line and headers
  * @param connectionsMax further connections are closed immediately
@@ -54,6 +55,7 @@ public record GatewayConfig(
         Addressing addressing,
         Credential root,
         Ownership ownership,
+        boolean ignorePublicAcls,
         int inlineSizeBytesMax,
         int headerBytesMax,
         int eventLoops,
@@ -130,6 +132,7 @@ public record GatewayConfig(
                 new Addressing(List.of("localhost", "s3.localhost"), List.of("web.localhost")),
                 root,
                 Ownership.BUCKET_OWNER_ENFORCED,
+                false,
                 16 << 10,
                 64 << 10,
                 2,

@@ -84,6 +84,7 @@ import io.cyxcloud.s3.request.RequiredPermissions;
 import io.cyxcloud.s3.request.S3Call;
 import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.s3.request.StaleOk;
+import io.cyxcloud.s3.snowball.SnowballUpload;
 import io.cyxcloud.s3.tagging.ObjectTags;
 import io.cyxcloud.s3.tagging.ResourceTags;
 import io.cyxcloud.s3.tagging.core.Tagging;
@@ -300,7 +301,8 @@ public final class S3Dispatcher {
                         staleOk,
                         context::countPolicyEvaluation);
         Backend view = staleOk ? backend.staleOk() : backend.pinned();
-        List<RequiredPermission> required = RequiredPermissions.of(operation, head, resource.key());
+        List<RequiredPermission> required =
+                RequiredPermissions.of(request, resource.key(), backend);
         String bucket = resource.bucket();
         AuthorizedBucket target =
                 bucket == null
@@ -446,9 +448,7 @@ public final class S3Dispatcher {
             case BUCKET_TAGGING ->
                     new BucketSettingHandler(
                             BucketSetting.TAGGING,
-                            document ->
-                                    Tagging.document(
-                                            Tagging.parse(document, Tagging.BUCKET_TAGS_MAX)),
+                            Tagging::bucketDocument,
                             missing(S3Error.NO_SUCH_TAG_SET),
                             204);
             case RESOURCE_TAGS -> new ResourceTags();
@@ -493,7 +493,7 @@ public final class S3Dispatcher {
             case LIST_OBJECT_VERSIONS -> new ListObjectVersions();
             case LIST_MULTIPART_UPLOADS -> new ListMultipartUploads();
             case DELETE_OBJECTS -> new DeleteObjects();
-            case PUT_OBJECT, POST_OBJECT -> new PutObject();
+            case PUT_OBJECT, POST_OBJECT -> SnowballUpload.orElse(new PutObject());
             case COPY_OBJECT -> new CopyObject();
             case GET_OBJECT -> new GetObject();
             case HEAD_OBJECT -> new HeadObject();

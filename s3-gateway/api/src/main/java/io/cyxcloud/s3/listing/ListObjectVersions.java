@@ -40,8 +40,17 @@ public final class ListObjectVersions implements OperationHandler {
             }
         }
         Function<@Nullable String, Owner> owners = call.owners();
+        var metadata =
+                ListedMetadata.of(
+                        call,
+                        page.entries(),
+                        entry ->
+                                entry.deleteMarker()
+                                        ? ListedMetadata.NONE
+                                        : ListedMetadata.find(
+                                                call, entry.key(), entry.name(), entry.etag()));
         for (ListedVersion entry : page.entries()) {
-            write(call, listing, xml, entry, owners.apply(entry.owner()));
+            write(call, listing, xml, entry, owners.apply(entry.owner()), metadata.next());
         }
         listing.writePrefixes(xml, page.commonPrefixes());
         return Reply.xml(xml.finish());
@@ -90,7 +99,8 @@ public final class ListObjectVersions implements OperationHandler {
             ListingParameters listing,
             XmlWriter xml,
             ListedVersion entry,
-            Owner owner) {
+            Owner owner,
+            ListedMetadata metadata) {
         xml.open(entry.deleteMarker() ? "DeleteMarker" : "Version")
                 .text("Key", listing.encoded(entry.key()))
                 .text("VersionId", entry.name().text())
@@ -103,6 +113,7 @@ public final class ListObjectVersions implements OperationHandler {
             RestoreStatus.write(xml, call.headers(), entry.storageClass());
             ListingParameters.writeChecksum(xml, entry.checksum());
         }
+        metadata.write(xml);
         xml.person("Owner", owner.id(), owner.displayName()).close();
     }
 }

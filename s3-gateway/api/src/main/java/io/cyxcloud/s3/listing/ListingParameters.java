@@ -94,6 +94,11 @@ record ListingParameters(String prefix, String delimiter, int keysMax, boolean u
     /** Writes the contents and common prefixes for ListObjects and ListObjectsV2. */
     void writeContents(S3Call call, XmlWriter xml, ObjectPage page, boolean withOwner) {
         Function<@Nullable String, Owner> owners = call.owners();
+        var metadata =
+                ListedMetadata.of(
+                        call,
+                        page.entries(),
+                        entry -> ListedMetadata.find(call, entry.key(), null, entry.etag()));
         for (ListedObject entry : page.entries()) {
             xml.open("Contents").text("Key", encoded(entry.key()));
             writeObject(xml, entry);
@@ -102,6 +107,7 @@ record ListingParameters(String prefix, String delimiter, int keysMax, boolean u
                 Owner owner = owners.apply(entry.owner());
                 xml.person("Owner", owner.id(), owner.displayName());
             }
+            metadata.next().write(xml);
             xml.close();
         }
         writePrefixes(xml, page.commonPrefixes());

@@ -1,9 +1,11 @@
 package io.cyxcloud.s3.lock;
 
+import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.Reply;
@@ -23,9 +25,11 @@ public final class ObjectLegalHold implements OperationHandler {
             return put(call);
         }
         ObjectRetention.requireLock(call);
-        return Reply.xml(
-                LockParser.legalHoldDocument(
-                        ObjectReads.lookup(call).row().version().attributes().legalHold()));
+        ObjectAttributes attributes = ObjectReads.lookup(call).row().version().attributes();
+        if (!attributes.hasLegalHoldStatus()) {
+            throw S3Error.NO_SUCH_OBJECT_LOCK.failure();
+        }
+        return Reply.xml(LockParser.legalHoldDocument(attributes.legalHold()));
     }
 
     private static Reply put(S3Call call) throws IOException {

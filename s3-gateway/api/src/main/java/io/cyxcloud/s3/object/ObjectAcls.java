@@ -6,10 +6,13 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.s3.acl.core.AclHeaders;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.RequiredPermission;
+import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.request.S3Call;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Determines the owner and ACL of objects and multipart uploads. */
@@ -26,7 +29,22 @@ public final class ObjectAcls {
     static @Nullable Acl ofNew(S3Call call) {
         BucketAcls acls = call.acls();
         String owner = owner(call, acls);
+        boolean isPublic = AclHeaders.isPublic(call.headers());
+        if (isPublic && call.backend().ignorePublicAcls()) {
+            var setAcl = new RequiredPermission(Action.PUT_OBJECT_ACL, call.key(), null, true);
+            if (call.authorizer()
+                    .isDenied(Objects.requireNonNull(call.target()).row(), List.of(setAcl))) {
+                throw S3Error.ACCESS_DENIED.failure();
+            }
+            return acls.ownership().aclsEnabled() ? toStored(Acl.ofOwner(owner), acls) : null;
+        }
         if (!acls.ownership().aclsEnabled()) {
+            if (isPublic) {
+                throw S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.failure(
+                        "The bucket does not allow ACLs. Remove x-amz-acl, or set"
+                                + " gateway.ignorePublicAcls on the server to accept such uploads"
+                                + " and keep the objects private.");
+            }
             AclHeaders.requireNone(call.headers(), owner.equals(acls.owner()));
             return null;
         }

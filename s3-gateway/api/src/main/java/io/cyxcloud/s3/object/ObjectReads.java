@@ -155,8 +155,9 @@ public final class ObjectReads {
         if (retention != null && call.allows(Action.GET_OBJECT_RETENTION, found)) {
             headers.putAll(LockParser.headers(retention, call.backend().nowMs().getAsLong()));
         }
-        if (version.attributes().legalHold() && call.allows(Action.GET_OBJECT_LEGAL_HOLD, found)) {
-            headers.put(LockParser.HOLD_HEADER, "ON");
+        if (version.attributes().hasLegalHoldStatus()
+                && call.allows(Action.GET_OBJECT_LEGAL_HOLD, found)) {
+            headers.put(LockParser.HOLD_HEADER, version.attributes().legalHold() ? "ON" : "OFF");
         }
     }
 

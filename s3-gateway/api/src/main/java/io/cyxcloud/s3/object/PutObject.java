@@ -32,11 +32,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 
 /** Handles PutObject. Stores the data first, then commits the object with a single command. */
 public final class PutObject implements OperationHandler {
+    /** A verified and durable body, which becomes an object when its command is executed. */
+    public record Stored(ObjectCommand.CommitObject commit, BodyEncryption key) {}
+
     @Override
     public Reply handle(S3Call call) throws IOException {
+        Stored stored = store(call, call::upload, call::reserveQuota, true);
+        ObjectReply.ObjectWritten written = S3ErrorMapper.written(call.execute(stored.commit()));
+        Map<String, String> headers = checksumHeaders(stored.commit().version().checksums());
+        headers.put("ETag", "\"" + written.etag() + "\"");
+        headers.putAll(stored.key().responseHeaders());
+        headers.putAll(VersionParameter.headerForWrite(written.name()));
+        headers.putAll(LifecycleFormatter.headers(written.expiry()));
+        headers.put("x-amz-checksum-type", "FULL_OBJECT");
+        return new Reply.Empty(200, headers);
+    }
+
+    /**
+     * Does everything for an authorized request but the commit.
+     *
+     * @param quota reserves a number of objects and bytes, or throws
+     * @param mayInline false keeps a body out of the command; it needs a known, positive length
+     */
+    public static Stored store(
+            S3Call call,
+            Supplier<Upload> payload,
+            ObjLongConsumer<Integer> quota,
+            boolean mayInline)
+            throws IOException {
         ObjectNames.checkKey(call.key());
 
         WriteCondition condition =
@@ -45,23 +73,23 @@ public final class PutObject implements OperationHandler {
         BodyEncryption key = BodyEncryption.ofNew(call);
         ObjectAttributes attributes = RequestedAttributes.of(call, key);
         Backend backend = key.backendForWrite(call, attributes);
-        Upload upload = call.upload();
+        Upload upload = payload.get();
         Set<ChecksumAlgorithm> requested = CopySupport.algorithms(call, Set.of());
         if (upload.algorithm() == null) {
             requested.forEach(upload::compute);
         }
         BucketId bucket = call.bucket();
         boolean isKnown = upload.lengthBytes() != RequestBody.UNKNOWN_LENGTH;
-        call.reserveQuota(1, isKnown ? upload.lengthBytes() : 0);
+        quota.accept(1, isKnown ? upload.lengthBytes() : 0);
+        var placement = call.placement(attributes.storageClass());
         ObjectBody body =
-                ObjectBodies.store(
-                        backend,
-                        call.placement(attributes.storageClass()),
-                        upload,
-                        upload.lengthBytes());
+                mayInline
+                        ? ObjectBodies.store(backend, placement, upload, upload.lengthBytes())
+                        : ObjectBodies.storeOnDisks(
+                                backend, placement, upload, upload.lengthBytes());
         Upload.Digests digests = upload.finish();
         if (!isKnown) {
-            call.reserveQuota(0, upload.lengthBytes());
+            quota.accept(0, upload.lengthBytes());
         }
         ObjectVersion version =
                 new ObjectVersion(
@@ -75,27 +103,19 @@ public final class PutObject implements OperationHandler {
                                 Bytes.EMPTY),
                         attributes);
         ImportHeaders.requireNotPurged(call); // The upload may have outlasted a whole purge.
-        ObjectReply.ObjectWritten written =
-                S3ErrorMapper.written(
-                        call.execute(
-                                new ObjectCommand.CommitObject(
-                                        backend.commandId(),
-                                        bucket,
-                                        call.key(),
-                                        version,
-                                        condition,
-                                        method(call),
-                                        0,
-                                        List.of(),
-                                        RequestOrigin.UNKNOWN,
-                                        null)));
-        Map<String, String> headers = checksumHeaders(digests.checksums());
-        headers.put("ETag", "\"" + written.etag() + "\"");
-        headers.putAll(key.responseHeaders());
-        headers.putAll(VersionParameter.headerForWrite(written.name()));
-        headers.putAll(LifecycleFormatter.headers(written.expiry()));
-        headers.put("x-amz-checksum-type", "FULL_OBJECT");
-        return new Reply.Empty(200, headers);
+        return new Stored(
+                new ObjectCommand.CommitObject(
+                        backend.commandId(),
+                        bucket,
+                        call.key(),
+                        version,
+                        condition,
+                        method(call),
+                        0,
+                        List.of(),
+                        RequestOrigin.UNKNOWN,
+                        null),
+                key);
     }
 
     private static WriteMethod method(S3Call call) {

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMs supplies the current time in Unix ms
  * @param ids supplies random ids
  * @param ownership the default object ownership setting of new buckets
+ * @param ignorePublicAcls whether an upload with a public canned ACL is stored as private
  * @param credentials looks up access keys and owner names
  * @param customerKeysWithoutTls whether SSE-C keys are accepted over a network without TLS
  * @param lifecycleDayMs the length of a day in new lifecycle configurations
@@ -52,6 +53,7 @@ public record Backend(
         LongSupplier nowMs,
         Supplier<UUID> ids,
         Ownership ownership,
+        boolean ignorePublicAcls,
         Credentials credentials,
         boolean customerKeysWithoutTls,
         long lifecycleDayMs,
@@ -112,6 +114,7 @@ public record Backend(
                 nowMs,
                 ids,
                 ownership,
+                ignorePublicAcls,
                 credentials,
                 customerKeysWithoutTls,
                 lifecycleDayMs,

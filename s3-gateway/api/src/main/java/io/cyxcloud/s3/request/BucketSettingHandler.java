@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles GET, PUT and DELETE of a bucket configuration document.
  *
- * @param validator validates a request body and returns the document to store
+ * @param validator validates a request body and returns the document to store, or an empty string
+ *     to remove the setting
  * @param whenAbsent returns the response body, or throws, if the bucket has no such document
  * @param putStatus the HTTP status of a successful PUT
  */
@@ -38,7 +39,13 @@ public record BucketSettingHandler(
         return switch (call.head().method()) {
             case "PUT" -> {
                 String document = validator.apply(call.document(DOCUMENT_BYTES_MAX));
-                set(call, bucket, setting, Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8)));
+                set(
+                        call,
+                        bucket,
+                        setting,
+                        document.isEmpty()
+                                ? null
+                                : Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8)));
                 yield Reply.empty(putStatus);
             }
             case "DELETE" -> {

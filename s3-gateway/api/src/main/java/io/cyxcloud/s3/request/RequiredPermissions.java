@@ -4,6 +4,7 @@ import io.cyxcloud.s3.acl.core.AclHeaders;
 import io.cyxcloud.s3.auth.DocumentValues;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.lock.core.LockParser;
+import io.cyxcloud.s3.operations.core.ApiRequest;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.ConditionKey;
@@ -41,6 +42,17 @@ public final class RequiredPermissions {
                 .of(operation).stream()
                         .map(permission -> permission.deferredUntilDocument(head))
                         .toList();
+    }
+
+    /** Returns a request's permissions on this gateway. An ACL that it ignores needs no Allow. */
+    public static List<RequiredPermission> of(
+            ApiRequest request, @Nullable String key, Backend backend) {
+        List<RequiredPermission> required = of(request.operation(), request.head(), key);
+        return backend.ignorePublicAcls()
+                        && request.operation() != Operation.PUT_OBJECT_ACL
+                        && AclHeaders.isPublic(request.head().headers())
+                ? required.stream().filter(one -> one.action() != Action.PUT_OBJECT_ACL).toList()
+                : required;
     }
 
     /**

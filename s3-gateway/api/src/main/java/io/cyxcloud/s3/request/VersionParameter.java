@@ -135,7 +135,7 @@ public final class VersionParameter {
     }
 
     /** Returns the error for any request but DELETE that names a delete marker. */
-    static S3Exception isDeleteMarker() {
+    public static S3Exception isDeleteMarker() {
         return S3Error.METHOD_NOT_ALLOWED
                 .failure()
                 .with("ResourceType", "DeleteMarker")

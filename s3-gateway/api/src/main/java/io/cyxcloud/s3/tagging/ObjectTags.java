@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.s3.object.ObjectReads;
 import io.cyxcloud.s3.protocol.core.ObjectNames;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.OperationHandler;
 import io.cyxcloud.s3.request.ReadThrough;
@@ -32,13 +33,25 @@ public final class ObjectTags implements OperationHandler {
                             200);
             case "DELETE" -> set(call, Map.of(), 204);
             default -> {
-                VersionParameter.Found found = ObjectReads.lookup(call);
+                VersionParameter.Found found = lookup(call);
                 yield new Reply.Document(
                         200,
                         found.header(),
                         Tagging.document(found.row().version().attributes().tags()));
             }
         };
+    }
+
+    /** Unlike GetObject, S3 returns 405 for a delete marker even without a version id. */
+    private static VersionParameter.Found lookup(S3Call call) {
+        try {
+            return ObjectReads.lookup(call);
+        } catch (S3Exception e) {
+            S3Exception shown = call.maskNotFound(e, call.bucketName(), call.key());
+            throw "true".equals(shown.headers().get(VersionParameter.MARKER_HEADER))
+                    ? VersionParameter.isDeleteMarker().withHeaders(shown.headers())
+                    : shown;
+        }
     }
 
     private static Reply set(S3Call call, Map<String, String> tags, int status) {

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,7 +96,7 @@ public record CopiedVersion(VersionCopier copier, RemoteVersion original, Remote
                                     .equals(found.storageClass());
             case HEADERS -> ObjectHeaders.SYSTEM.stream().allMatch(this::hasSameHeader);
             case REDIRECT -> hasSameHeader(ObjectAttributes.REDIRECT);
-            case USER_METADATA -> wanted.userMetadata().equals(found.userMetadata());
+            case USER_METADATA -> comparedMetadata(wanted).equals(comparedMetadata(found));
             case TAGS -> wanted.tags().equals(found.tags());
             // Only a migration expects the target to have no longer retention of its own.
             case RETENTION ->
@@ -110,6 +111,13 @@ public record CopiedVersion(VersionCopier copier, RemoteVersion original, Remote
                                     && key.name().equals(other.name()));
             case ANNOTATIONS -> changedAnnotations().isEmpty() && extraAnnotations().isEmpty();
         };
+    }
+
+    /** Only an import can carry the snowball marker; see {@link ObjectUpload}. */
+    private static Map<String, String> comparedMetadata(ObjectAttributes attributes) {
+        Map<String, String> metadata = new HashMap<>(attributes.userMetadata());
+        metadata.remove("snowball-auto-extract");
+        return metadata;
     }
 
     private boolean hasSameHeader(String name) {

@@ -8,7 +8,9 @@ import io.cyxcloud.events.thread.ParallelKeys;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.lock.core.LockParser;
+import io.cyxcloud.s3.object.RequestedAttributes;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
+import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import io.cyxcloud.s3.request.ImportHeaders;
@@ -31,6 +33,15 @@ record ObjectUpload(
         Map<String, String> creation,
         Map<String, String> commit,
         CopyContext context) {
+    ObjectUpload {
+        if (!commit.containsKey(ImportHeaders.TIME)
+                && RequestedAttributes.isArchive(Headers.of(creation))) {
+            // The target would unpack the object over other keys instead of storing it.
+            creation = new TreeMap<>(creation);
+            creation.remove(RequestedAttributes.AUTO_EXTRACT);
+        }
+    }
+
     /** Completes a PUT with the bytes of a part. Thread-safe. */
     interface Content {
         Written send(S3Request put, ContentPart part) throws IOException;

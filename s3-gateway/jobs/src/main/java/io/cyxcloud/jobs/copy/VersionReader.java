@@ -192,7 +192,8 @@ public final class VersionReader {
                                 "true"
                                         .equals(
                                                 head.first(
-                                                        "x-amz-server-side-encryption-bucket-key-enabled"))));
+                                                        "x-amz-server-side-encryption-bucket-key-enabled"))),
+                false);
     }
 
     private XmlElement xml(Attribute attribute, String subresource) throws IOException {

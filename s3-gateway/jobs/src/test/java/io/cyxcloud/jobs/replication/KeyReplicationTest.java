@@ -31,6 +31,7 @@ import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.Undeletion;
 import io.cyxcloud.s3.S3Gateway;
+import io.cyxcloud.s3.object.RequestedAttributes;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.replication.core.ReplicationRules;
 import io.cyxcloud.s3.request.ImportHeaders;
@@ -120,6 +121,28 @@ class KeyReplicationTest {
         assertThat(versions(TO)).hasSize(5);
         assertThat(versions(TO).stream().skip(1).map(ListedKeyVersion::id))
                 .containsExactlyElementsOf(migrated.stream().map(ListedKeyVersion::id).toList());
+        assertThat(exceptions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anObjectWithTheSnowballMarkerIsNotUnpacked(boolean imports) throws IOException {
+        target = new ReplicationTarget("other", TO, imports);
+        addRules();
+        String marker = RequestedAttributes.AUTO_EXTRACT;
+        var headers =
+                Map.of(
+                        ImportHeaders.TIME,
+                        "2020-01-01T00:00:00Z",
+                        ImportHeaders.AFTER,
+                        "none",
+                        marker,
+                        "true");
+        client.call(S3Request.of("PUT", FROM, "k").withHeaders(headers), new byte[1024]);
+        replicate(Scope.PENDING);
+        replicate(Scope.DELIVERED);
+        assertThat(versions(TO)).hasSize(1);
+        assertThat(client.call(S3Request.of("HEAD", TO, "k")).has(marker)).isEqualTo(imports);
         assertThat(exceptions()).isEmpty();
     }
 

@@ -205,7 +205,9 @@ final class VersionDecider {
                 state,
                 hold,
                 row ->
-                        row.version().attributes().legalHold() == hold.legalHold()
+                        row.version().attributes().hasLegalHoldStatus()
+                                        && row.version().attributes().legalHold()
+                                                == hold.legalHold()
                                 ? accepted(state, row)
                                 : accepted(
                                         state,

@@ -41,6 +41,12 @@ public final class AclHeaders {
                 && GRANTS.keySet().stream().noneMatch(headers::has);
     }
 
+    /** Returns whether the headers request a public canned ACL and no grants. */
+    public static boolean isPublic(Headers headers) {
+        return CannedAcl.PUBLIC.contains(String.valueOf(headers.first(CANNED)))
+                && GRANTS.keySet().stream().noneMatch(headers::has);
+    }
+
     /** Returns whether x-amz-acl is {@code bucket-owner-full-control}. */
     public static boolean grantBucketOwnerFullControl(Headers headers) {
         return CannedAcl.BUCKET_OWNER_FULL_CONTROL.equals(headers.first(CANNED));

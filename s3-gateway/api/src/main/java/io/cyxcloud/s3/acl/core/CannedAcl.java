@@ -5,11 +5,14 @@ import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** S3's canned ACLs, by their names in x-amz-acl. */
 final class CannedAcl {
     static final String PRIVATE = "private";
     static final String BUCKET_OWNER_FULL_CONTROL = "bucket-owner-full-control";
+    static final Set<String> PUBLIC =
+            Set.of("public-read", "public-read-write", "authenticated-read");
 
     private CannedAcl() {}
 

@@ -156,7 +156,11 @@ final class StringToSignV2 {
     }
 
     private boolean isSubresource(String name) {
-        boolean exempt = presigned ? SigV2.isSignatureField(name) : name.equals(CONFIGURATION_ID);
+        // mc does not sign "metadata". It reveals more, so the holder of a URL must not add it.
+        boolean exempt =
+                presigned
+                        ? SigV2.isSignatureField(name)
+                        : name.equals(CONFIGURATION_ID) || name.equals("metadata");
         return !exempt && !UNSIGNED.contains(name) && S3Api.hasEffect(name);
     }
 

@@ -90,6 +90,9 @@ public record ApiOperation(
     }
 
     private boolean mustBeDefined(String header) {
+        if (header.startsWith("x-minio-")) {
+            return true;
+        }
         if (route.isRead()) {
             return READ_RESTRICTIONS.contains(header);
         }

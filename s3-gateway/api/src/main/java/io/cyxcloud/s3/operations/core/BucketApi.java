@@ -22,6 +22,7 @@ final class BucketApi {
             CHECKED_BODY
                     .and(ACL_HEADERS)
                     .implemented("x-amz-object-ownership")
+                    .ignored("x-minio-force-create", "An existing bucket is never changed.")
                     .flags("x-amz-bucket-object-lock-enabled")
                     .implementedAs("x-amz-bucket-namespace", "account-regional", "global")
                     .document("CreateBucketConfiguration(LocationConstraint Tags(" + TAGS + "))")
@@ -36,6 +37,7 @@ final class BucketApi {
 
     private static final Members LISTING =
             OWNER.implemented("?delimiter ?encoding-type ?prefix")
+                    .flags("?metadata")
                     .implementedAs("x-amz-optional-object-attributes", "RestoreStatus");
 
     private static final Members OBJECT_LISTING =
@@ -56,7 +58,13 @@ final class BucketApi {
                                     "with an ACL, ownership and tags; repeating it succeeds only"
                                             + " with the same settings"),
                     implemented("HeadBucket", "HEAD /b", Operation.HEAD_BUCKET, OWNER.and(PROBE)),
-                    implemented("DeleteBucket", "DELETE /b", Operation.DELETE_BUCKET, OWNER)
+                    implemented(
+                                    "DeleteBucket",
+                                    "DELETE /b",
+                                    Operation.DELETE_BUCKET,
+                                    OWNER.ignored(
+                                            "x-minio-force-delete",
+                                            "A bucket with objects still returns `BucketNotEmpty`."))
                             .remarks("aborts incomplete multipart uploads"),
                     implemented(
                                     "GetBucketLocation",

@@ -6,9 +6,13 @@ import static io.cyxcloud.s3.operations.core.CommonMembers.WRITE;
 
 /** The members of the requests that configure a bucket. */
 final class BucketDocuments {
+    private static final String EVERY_KEY_REASON = "Versioning applies to every key of a bucket.";
+
     static final Members VERSIONING =
             WRITE.document("VersioningConfiguration(Status)")
                     .ignoredIf("/VersioningConfiguration/MfaDelete", MFA_REASON, "Disabled")
+                    .ignoredIf("/VersioningConfiguration/ExcludeFolders", EVERY_KEY_REASON, "false")
+                    .rejected("/VersioningConfiguration/ExcludedPrefixes", EVERY_KEY_REASON)
                     .rejected("x-amz-mfa", MFA_REASON);
 
     static final Members CORS =
@@ -33,7 +37,14 @@ final class BucketDocuments {
                               Expiration(Date Days ExpiredObjectDeleteMarker)
                               NoncurrentVersionExpiration(NoncurrentDays NewerNoncurrentVersions)
                               AbortIncompleteMultipartUpload(DaysAfterInitiation)))
-                            """);
+                            """)
+                    .rejected(
+                            """
+                            /LifecycleConfiguration/Rule/AllVersionsExpiration
+                            /LifecycleConfiguration/Rule/DelMarkerExpiration
+                            /LifecycleConfiguration/Rule/Expiration/ExpiredObjectAllVersions
+                            """,
+                            "Use NoncurrentVersionExpiration and ExpiredObjectDeleteMarker.");
 
     static final Members ENCRYPTION =
             WRITE.document(
@@ -78,6 +89,8 @@ final class BucketDocuments {
                     .rejected(
                             REPLICATION_RULE + "Filter/Not " + REPLICATION_RULE + "Filter/And/Not",
                             "A filter has one prefix and tags.")
+                    .implemented(REPLICATION_RULE + "DeleteReplication")
+                    .implementedAs(REPLICATION_RULE + "DeleteReplication/Status", "Disabled")
                     .ignored("x-amz-bucket-object-lock-token", "Object Lock needs no token.")
                     .rejected(
                             REPLICATION_RULE

@@ -4,6 +4,8 @@ import static io.cyxcloud.s3.operations.core.Members.NONE;
 
 /** Groups of request members that several operations share. */
 final class CommonMembers {
+    static final String ECHO_REASON = "It is a response header that some clients send back.";
+
     static final Members EVERY_REQUEST =
             NONE.implemented(
                             """
@@ -16,6 +18,7 @@ final class CommonMembers {
                             "x-amz-api-version* x-amz-te* x-amz-user-agent*",
                             "It only describes the client.")
                     .implemented("x-cyx-internal x-cyx-migration")
+                    .ignored("x-amz-id-2 x-amz-request-id", ECHO_REASON)
                     .ignored("x-amz-request-payer", "Requester Pays cannot be enabled.")
                     .ignored("x-cyx-stale-ok", "A current response is always acceptable.")
                     .ignored("x-amz-sdk-checksum-algorithm", "There is no body checksum to name.");

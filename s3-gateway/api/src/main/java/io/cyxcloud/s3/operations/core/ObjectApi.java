@@ -44,6 +44,17 @@ final class ObjectApi {
     private static final Members CONDITIONAL = NONE.implemented("if-match* if-none-match*");
     private static final Members BYPASS = NONE.flags("x-amz-bypass-governance-retention");
 
+    private static final Members ECHOED =
+            NONE.ignored(
+                    """
+                    x-amz-abort-date x-amz-abort-rule-id x-amz-archive-status x-amz-bucket-region
+                    x-amz-copy-source-version-id x-amz-delete-marker x-amz-expiration
+                    x-amz-missing-meta x-amz-mp-parts-count x-amz-object-size
+                    x-amz-replication-status x-amz-request-charged x-amz-restore
+                    x-amz-tagging-count x-amz-version-id
+                    """,
+                    CommonMembers.ECHO_REASON);
+
     private static final Members NEW_OBJECT =
             OWNER.and(ACL_HEADERS)
                     .implemented(PROPERTIES)
@@ -55,15 +66,10 @@ final class ObjectApi {
                             """)
                     .flags(BUCKET_KEY)
                     .ignored(DIRECTIVES, "There is no copy source, and S3 ignores it too.")
-                    .ignored(
-                            """
-                            x-amz-expiration x-amz-mp-parts-count x-amz-tagging-count
-                            x-amz-version-id
-                            """,
-                            "It is a response header that some clients send back when they copy.");
+                    .and(ECHOED);
 
     private static final Members REPEATED_PROPERTIES =
-            NONE.ignored(
+            ECHOED.ignored(
                     """
                     %s %s %s x-amz-acl x-amz-checksum-type x-amz-grant-full-control*
                     x-amz-grant-read* x-amz-grant-read-acp* x-amz-grant-write-acp*
@@ -125,6 +131,9 @@ final class ObjectApi {
             VERSION.and(BYPASS)
                     .implemented(IMPORT_MARKER)
                     .implemented("if-match*")
+                    .rejected(
+                            "x-minio-force-delete",
+                            "Delete each version, as `mc rm --recursive --versions --force` does.")
                     .rejected("x-amz-mfa", MFA_REASON)
                     .rejected(
                             "x-amz-if-match-last-modified-time x-amz-if-match-size",

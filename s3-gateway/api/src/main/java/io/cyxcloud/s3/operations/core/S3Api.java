@@ -60,6 +60,17 @@ public final class S3Api {
                                     api.members().all().keySet().stream()))
                     .collect(Collectors.toUnmodifiableSet());
 
+    /** The parameters that select other operations on MinIO. */
+    private static final Set<String> MINIO_READS =
+            Set.of(
+                    "lambdaArn",
+                    "minio-inventory",
+                    "qos",
+                    "qos-metrics",
+                    "replication-check",
+                    "replication-metrics",
+                    "replication-reset-status");
+
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
     private S3Api() {}
@@ -137,6 +148,8 @@ public final class S3Api {
     /** Returns whether a read that ignored this query parameter would return the wrong data. */
     static boolean changesRead(String parameter) {
         return SUBRESOURCES.contains(parameter)
+                || MINIO_READS.contains(parameter)
+                || parameter.toLowerCase(Locale.ROOT).startsWith("x-minio-")
                 || parameter.equals("asOf")
                 || parameter.equals("x-cyx-as-of");
     }

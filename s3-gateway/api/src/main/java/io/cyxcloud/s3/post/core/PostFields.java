@@ -3,7 +3,6 @@ package io.cyxcloud.s3.post.core;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.S3Error;
-import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +25,12 @@ public final class PostFields {
     private static final Pattern HEADER =
             Pattern.compile(
                     "cache-control|content-(disposition|encoding|language|md5|range|type)|expires"
-                            + "|if-(match|none-match|modified-since|unmodified-since)"
+                            + "|if-(match|none-match|modified-since|unmodified-since)|x-minio-.+"
                             + "|x-amz-(?!(algorithm|credential|date|security-token|signature)$).+");
 
     /** As headers, these would select another operation or be dropped. */
     private static final List<String> NOT_IN_FORMS =
-            List.of("x-amz-copy-source", "x-amz-content-sha256");
+            List.of("x-amz-copy-source", "x-amz-content-sha256", "x-minio-fanout-list");
 
     private static final Pattern HEADER_NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9a-z-]+");
 
@@ -161,9 +159,7 @@ public final class PostFields {
     private static String tagging(String text) {
         byte[] document = text.getBytes(StandardCharsets.UTF_8);
         S3Api.named("PutObjectTagging").checkDocument(document);
-        return Tagging.parse(document, Tagging.OBJECT_TAGS_MAX).entrySet().stream()
-                .map(e -> UriCodec.encode(e.getKey()) + "=" + UriCodec.encode(e.getValue()))
-                .collect(Collectors.joining("&"));
+        return Tagging.header(Tagging.parse(document, Tagging.OBJECT_TAGS_MAX));
     }
 
     private static void checkHeader(String name, String value) {

@@ -3,11 +3,13 @@ package io.cyxcloud.s3.tagging.core;
 import io.cyxcloud.s3.protocol.core.Headers;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Error;
+import io.cyxcloud.s3.protocol.core.UriCodec;
 import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.protocol.core.XmlWriter;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Parses and formats tags, as an XML document or as a query-encoded header. */
 public final class Tagging {
@@ -64,6 +66,20 @@ public final class Tagging {
             }
         }
         return checked(tags, OBJECT_TAGS_MAX);
+    }
+
+    /** Formats tags as a value of x-amz-tagging. */
+    public static String header(Map<String, String> tags) {
+        return new TreeMap<>(tags)
+                .entrySet().stream()
+                        .map(e -> UriCodec.encode(e.getKey()) + "=" + UriCodec.encode(e.getValue()))
+                        .collect(Collectors.joining("&"));
+    }
+
+    /** Validates the body of PutBucketTagging. Returns an empty string if it has no tags. */
+    public static String bucketDocument(byte[] document) {
+        Map<String, String> tags = parse(document, BUCKET_TAGS_MAX);
+        return tags.isEmpty() ? "" : document(tags);
     }
 
     /** Returns the response document of GetObjectTagging and GetBucketTagging. */
