@@ -126,6 +126,18 @@ class MinioExtensionsTest {
     }
 
     @Test
+    void aCountOfVersionsNeedsDays() {
+        String rules =
+                """
+                <LifecycleConfiguration><Rule><Status>Enabled</Status><Filter/>
+                <NoncurrentVersionExpiration><NewerNoncurrentVersions>3</NewerNoncurrentVersions>
+                </NoncurrentVersionExpiration></Rule></LifecycleConfiguration>
+                """;
+        assertThat(http.signed("PUT /bucket?lifecycle", rules).body())
+                .contains("needs NoncurrentDays");
+    }
+
+    @Test
     void forceDeletesNoObjects() {
         http.signed("PUT /bucket/k", "");
         assertThat(http.signed("DELETE /bucket", "", "x-minio-force-delete: true").body())

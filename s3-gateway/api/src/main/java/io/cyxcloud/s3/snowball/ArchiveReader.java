@@ -161,7 +161,8 @@ final class ArchiveReader implements BodySource, AutoCloseable {
     }
 
     private int expand(ByteBuffer into) throws IOException {
-        int count = expanded.read(into.array(), into.position(), into.remaining());
+        int count =
+                expanded.read(into.array(), into.arrayOffset() + into.position(), into.remaining());
         expandedBytes += Math.max(count, 0);
         require(expandedBytes <= headerEndMax, "its headers are too large");
         checkExpansion(0);

@@ -113,6 +113,10 @@ public final class LifecycleParser {
         if (abort != null) {
             LifecycleFilterParser.requirePrefixOnly(filter, abort.name());
         }
+        if (noncurrent != null && noncurrent.child("NoncurrentDays") == null) {
+            throw S3Error.MALFORMED_XML.failure(
+                    "NoncurrentVersionExpiration needs NoncurrentDays (mc: --noncurrent-expire-days).");
+        }
         return new LifecycleRule(
                 id(rule.childText("ID")),
                 isEnabled(rule.childText("Status")),
