@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import tempfile
 
 from clientchecks.current.shared import BUCKET, MIB, fetch, make_file
@@ -57,4 +58,21 @@ def mirror_follows_changes():
         wait_until(lambda: not os.path.exists("watched/first"), process, log, 60)
 
 
-CHECKS = [rename_and_mirror_back, multipart_upload_with_tags_and_a_share, versions_and_undo, mirror_follows_changes]
+def unpack_an_archive_and_find_by_tags_and_metadata():
+    bucket = "cyx/mc-snowball"
+    mc("mb", "-p", bucket)
+    mc("cp", "--attr", "snowball-auto-extract=true", shutil.make_archive("archive", "gztar", "photos"), bucket)
+    require_equal(run("mc", "cat", f"{bucket}/cat.jpg"), "cat.jpg" * 7)
+    mc("cp", "--tags", "team=red", "--attr", "team=red", "photos/cat.jpg", f"{bucket}/marked")
+    for option in ("--tags", "--metadata"):
+        require_equal([one["key"] for one in mc("find", bucket, option, "team=red")], [f"{bucket}/marked"])
+    mc("rb", "--force", bucket)
+
+
+CHECKS = [
+    rename_and_mirror_back,
+    multipart_upload_with_tags_and_a_share,
+    versions_and_undo,
+    mirror_follows_changes,
+    unpack_an_archive_and_find_by_tags_and_metadata,
+]

@@ -345,7 +345,10 @@ public record CyxConfig(
                     @Default("BucketOwnerEnforced")
                     String ownership,
             @Doc(
-                            "PEM file with the endpoint's TLS certificate chain, or self-signed (server only); empty: plain HTTP")
+                            "accept uploads with a public canned ACL, such as public-read, and keep the objects private, as MinIO does")
+                    @Default("false")
+                    boolean ignorePublicAcls,
+            @Doc("PEM file with the endpoint's TLS certificate chain, or self-signed (server only); empty: plain HTTP")
                     @Default("")
                     String tlsCertificate,
             @Doc("PEM file with the certificate's private key, unencrypted") @Default("")
