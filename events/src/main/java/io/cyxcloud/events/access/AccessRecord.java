@@ -24,6 +24,9 @@ package io.cyxcloud.events.access;
  * @param secure whether the request used TLS
  * @param userAgent User-Agent header, truncated to 256 characters
  * @param signatureVersion 2 or 4; 0 if the request was not authenticated
+ * @param user the signer's name, or anonymous; empty if the request was rejected before that was
+ *     known
+ * @param denial why the request, or a part of it, was denied. Only for administrators
  */
 public record AccessRecord(
         String requestId,
@@ -44,4 +47,16 @@ public record AccessRecord(
         String sourceAddress,
         boolean secure,
         String userAgent,
-        int signatureVersion) {}
+        int signatureVersion,
+        String user,
+        String denial) {
+    /**
+     * Returns whether any part of the request failed. A long or bulk request can do so with 200.
+     */
+    public boolean hasFailed() {
+        return status >= 400
+                || (status < 300 && !errorCode.isEmpty())
+                || responseIncomplete
+                || !denial.isEmpty();
+    }
+}

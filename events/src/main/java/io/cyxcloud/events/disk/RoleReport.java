@@ -1,7 +1,9 @@
 package io.cyxcloud.events.disk;
 
+import io.cyxcloud.events.access.Traffic;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record of {@code cyx.role-reports}: the readiness of the gateway, worker and repair roles of
@@ -11,9 +13,14 @@ import java.util.List;
  * @param roles empty when the process stops
  * @param logWriteCount inline uploads and deletes that its gateway served since the last report
  * @param logWriteP99Us their 99th percentile latency, in microseconds; 0 without any
+ * @param traffic the requests that its gateway served since the last report; null without any
  */
 public record RoleReport(
-        String process, List<RoleReadiness> roles, long logWriteCount, long logWriteP99Us) {
+        String process,
+        List<RoleReadiness> roles,
+        long logWriteCount,
+        long logWriteP99Us,
+        @Nullable Traffic traffic) {
     /** The time between two reports, unless one differs. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 

@@ -117,7 +117,9 @@ class RedactorTest {
                 "ip",
                 true,
                 "ua",
-                4);
+                4,
+                "",
+                "");
     }
 
     private static <T> void check(Topic<T> topic, RandomRecords any)

@@ -125,9 +125,11 @@ public final class HttpAdminClient implements AdminClient {
 
     /**
      * Passes server-sent events to a sink, until it returns false or the server ends the stream.
+     *
+     * @param onOpen runs once the server has subscribed
      */
     public <Q extends Record> void follow(
-            Endpoint<Q, EventStream> endpoint, Q request, Predicate<String> sink)
+            Endpoint<Q, EventStream> endpoint, Q request, Runnable onOpen, Predicate<String> sink)
             throws IOException, InterruptedException {
         HttpResponse<InputStream> response =
                 http.send(signed(endpoint, request), HttpResponse.BodyHandlers.ofInputStream());
@@ -139,6 +141,7 @@ public final class HttpAdminClient implements AdminClient {
                         response.statusCode(), error(response, response.body().readAllBytes()));
             }
 
+            onOpen.run();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith("data:")
                         && !sink.test(line.substring("data:".length()).strip())) {

@@ -15,6 +15,7 @@ import io.cyxcloud.cli.log.EventsCommand;
 import io.cyxcloud.cli.log.LogCommand;
 import io.cyxcloud.cli.log.QuarantineCommand;
 import io.cyxcloud.cli.log.SchemasCommand;
+import io.cyxcloud.cli.log.TraceCommand;
 import io.cyxcloud.cli.migrate.JobCommand;
 import io.cyxcloud.cli.migrate.MigrateCommand;
 import io.cyxcloud.cli.migrate.ReplicationCommand;
@@ -95,6 +96,7 @@ public final class CyxCloud {
                     ProjectionCommand.class,
                     StatusCommand.class,
                     EventsCommand.class,
+                    TraceCommand.class,
                     QuarantineCommand.class,
                     ClassesCommand.class,
                     TopicsCommand.class,

@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +105,25 @@ class AdminCommandsTest {
         assertThat(run(command)).isOne();
         assertThat(err.toString())
                 .containsSubsequence("waiting up to 5 minutes", "HTTP 503", "HTTP 403");
+    }
+
+    @Test
+    void aTraceReportsDroppedRequestsAndItsEnd() {
+        byte[] body =
+                "data: {\"bucket\":\"photos\"}\n\ndata: {\"dropped\":3}\n\n"
+                        .getBytes(StandardCharsets.UTF_8);
+        server.createContext(
+                Endpoint.PREFIX + "/trace",
+                call ->
+                        respond(
+                                call,
+                                call.getRequestURI().getQuery().contains("durationMsMin=2000")
+                                        ? 200
+                                        : 400,
+                                body));
+        assertThat(run("trace --min-duration 2s")).isOne();
+        assertThat(out.toString()).contains("photos");
+        assertThat(err.toString()).contains("Requests not shown: 3", "ended the stream");
     }
 
     private static JobApi.Job job(JobState state) {

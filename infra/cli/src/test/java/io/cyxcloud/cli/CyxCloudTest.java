@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class CyxCloudTest {
-    private static final int COMMAND_COUNT_MAX = 112;
+    private static final int COMMAND_COUNT_MAX = 113;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

@@ -80,6 +80,7 @@ export const SECTIONS = [
     key: 'e',
     pages: [
       {path: 'events', module: 'events/events.js', name: 'events', tab: 'Events', needs: 'searchEvents'},
+      {path: 'trace', module: 'events/trace.js', name: 'trace', tab: 'Trace', needs: 'traceRequests'},
       {path: 'audit', module: 'events/events.js', name: 'audit', tab: 'Audit', needs: 'searchEvents'},
     ],
   },

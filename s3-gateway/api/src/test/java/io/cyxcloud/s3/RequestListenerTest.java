@@ -12,6 +12,7 @@ import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 
 /** Tests the access records that a gateway reports, over real sockets. */
 class RequestListenerTest {
@@ -111,6 +113,48 @@ class RequestListenerTest {
         assertThat(rejected.bucket()).isEqualTo(BUCKET);
         assertThat(rejected.requester()).isEmpty();
         assertThat(rejected.errorCode()).isEqualTo("NotImplemented");
+    }
+
+    @Test
+    void recordsTheCauseOfADenialButDoesNotSendIt() throws Exception {
+        s3.putObject(b -> b.bucket(BUCKET).key("k").tagging("a=b"), RequestBody.empty());
+        assertThat(next().denial()).isEmpty();
+        String policy =
+                """
+                {"Statement": [
+                  {"Effect": "Deny", "Principal": "*", "Action": "s3:DeleteObject",
+                   "Resource": "arn:aws:s3:::bucket/*"},
+                  {"Sid": "Tagged", "Effect": "Deny", "Principal": "*", "Action": "s3:GetObject",
+                   "Resource": "arn:aws:s3:::bucket/*",
+                   "Condition": {"StringEquals": {"s3:ExistingObjectTag/a": "b"}}}]}
+                """;
+        s3.putBucketPolicy(b -> b.bucket(BUCKET).policy(policy));
+        assertThat(next().user()).isEqualTo("root");
+
+        assertThatThrownBy(() -> s3.getObjectAsBytes(b -> b.bucket(BUCKET).key("k")))
+                .hasMessageNotContaining("Tagged");
+        assertThat(next().denial())
+                .isEqualTo(
+                        "Statement 2 (Tagged) of the bucket policy denies it. Needs s3:GetObject on arn:aws:s3:::bucket/k");
+
+        var key = ObjectIdentifier.builder().key("k").build();
+        s3.deleteObjects(b -> b.bucket(BUCKET).delete(d -> d.objects(key)));
+        AccessRecord bulk = next();
+        assertThat(bulk.denial()).startsWith("Statement 1 of the bucket policy");
+        assertThat(bulk.hasFailed()).isTrue();
+
+        assertThatThrownBy(() ->
+                        s3.headBucket(b -> b.bucket(BUCKET).expectedBucketOwner("111111111111")))
+                .hasMessageContaining("403");
+        assertThat(next().denial()).contains("another bucket owner");
+
+        URI listing = URI.create("http://127.0.0.1:" + gateway.port() + "/" + BUCKET);
+        assertThat(LoopbackGateway.send(HttpRequest.newBuilder(listing).build()).body())
+                .contains("AccessDenied")
+                .doesNotContain("policy");
+        AccessRecord anonymous = next();
+        assertThat(anonymous.user()).isEqualTo("anonymous");
+        assertThat(anonymous.denial()).startsWith("No policy allows it. Needs s3:ListBucket");
     }
 
     private AccessRecord next() throws InterruptedException {

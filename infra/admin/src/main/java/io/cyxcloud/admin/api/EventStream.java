@@ -6,6 +6,11 @@ public interface EventStream {
     interface Listener {
         void onEvent(String event);
 
+        /** Returns whether the reader is so far behind that more events may end its stream. */
+        default boolean isBehind() {
+            return false;
+        }
+
         /** Called when no more events will be delivered. */
         void onEnd();
     }

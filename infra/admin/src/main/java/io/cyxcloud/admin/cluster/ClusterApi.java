@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.job.JobApi;
+import io.cyxcloud.admin.status.TrafficHistory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,22 @@ public final class ClusterApi {
                     None.class,
                     JsonNode.class,
                     "Return the last hour of this console's samples, one array per measure.");
+    public static final Endpoint<None, TrafficHistory.TrafficSeries> TRAFFIC =
+            Endpoint.get(
+                    "getTraffic",
+                    "/traffic",
+                    "admin:GetStatus",
+                    None.class,
+                    TrafficHistory.TrafficSeries.class,
+                    "Return the last hour of S3 requests, errors and bytes per second, and their latency.");
+    public static final Endpoint<None, TrafficHistory.Busiest> BUSIEST =
+            Endpoint.get(
+                    "listBusiest",
+                    "/traffic/busiest",
+                    "admin:ListEvents",
+                    None.class,
+                    TrafficHistory.Busiest.class,
+                    "List the busiest buckets and users of the last hour.");
     public static final Endpoint<None, CapacityForecast> FORECAST =
             Endpoint.get(
                     "getCapacityForecast",

@@ -53,6 +53,8 @@ public final class ClusterRoutes {
                                                 : past(cluster, query.asOf())),
                         Route.of(ClusterApi.STATUS_REPORT, (_, _) -> report(read(cluster, true))),
                         Route.of(ClusterApi.SERIES, (_, _) -> poller(cluster).series()),
+                        Route.of(ClusterApi.TRAFFIC, (_, _) -> poller(cluster).traffic().series()),
+                        Route.of(ClusterApi.BUSIEST, (_, _) -> poller(cluster).traffic().busiest()),
                         Route.of(ClusterApi.FORECAST, (_, _) -> forecast(cluster)),
                         Route.of(
                                 ClusterApi.CLASSES,

@@ -4,20 +4,10 @@ package io.cyxcloud.admin.cluster;
  * One data point of the console's plots.
  *
  * @param atMs Unix ms
- * @param objectCommands object commands per second
- * @param shardEvents shard events per second
  * @param readP99Us read p99 of the slowest disk, in microseconds
  * @param writeP99Us write p99 of the slowest disk, in microseconds
  * @param repairsInFlight chunks being repaired
- * @param rebuiltInMinute shards rebuilt in the last minute
  * @param incompleteCount chunks with missing shards
  */
 public record Sample(
-        long atMs,
-        double objectCommands,
-        double shardEvents,
-        long readP99Us,
-        long writeP99Us,
-        long repairsInFlight,
-        long rebuiltInMinute,
-        long incompleteCount) {}
+        long atMs, long readP99Us, long writeP99Us, long repairsInFlight, long incompleteCount) {}

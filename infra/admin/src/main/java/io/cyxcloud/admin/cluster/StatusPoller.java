@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.status.ClusterMeters;
 import io.cyxcloud.admin.status.ClusterStatusReader;
+import io.cyxcloud.admin.status.TrafficHistory;
 import io.cyxcloud.admin.status.core.ClusterStatus;
 import io.cyxcloud.admin.status.core.DiskStatus;
 import io.cyxcloud.admin.status.core.RedundancySummary;
@@ -63,25 +64,25 @@ public final class StatusPoller implements AutoCloseable {
                 : reader.read(ClusterStatusReader.RESPONSE_TIME);
     }
 
+    /** Returns the S3 traffic, which is as recent as the status. */
+    TrafficHistory traffic() throws InterruptedException {
+        var _ = read(false);
+        return reader.traffic();
+    }
+
     /** Returns the last hour of samples as one array per plot, all of equal length. */
     public ObjectNode series() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode at = json.putArray("atMs");
-        ArrayNode commands = json.putArray("objectCommands");
-        ArrayNode shards = json.putArray("shardEvents");
         ArrayNode reads = json.putArray("readP99Us");
         ArrayNode writes = json.putArray("writeP99Us");
         ArrayNode repairs = json.putArray("repairsInFlight");
-        ArrayNode rebuilt = json.putArray("rebuiltInMinute");
         ArrayNode incomplete = json.putArray("incomplete");
         for (Sample sample : history.samples()) {
             at.add(sample.atMs());
-            commands.add(sample.objectCommands());
-            shards.add(sample.shardEvents());
             reads.add(sample.readP99Us());
             writes.add(sample.writeP99Us());
             repairs.add(sample.repairsInFlight());
-            rebuilt.add(sample.rebuiltInMinute());
             incomplete.add(sample.incompleteCount());
         }
         return json;
@@ -131,12 +132,9 @@ public final class StatusPoller implements AutoCloseable {
         history.add(
                 new Sample(
                         current.atMs(),
-                        current.rates().objectCommands(),
-                        current.rates().shardEvents(),
                         slowest(current, Heartbeat::readP99Us),
                         slowest(current, Heartbeat::writeP99Us),
                         current.repairs().size(),
-                        current.rebuiltInMinute(),
                         incomplete(current.redundancy())));
     }
 

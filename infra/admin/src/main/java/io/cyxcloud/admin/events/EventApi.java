@@ -6,7 +6,10 @@ import io.cyxcloud.admin.api.None;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints for events. An event is a JSON document as {@code cyxcloud events} prints it. */
+/**
+ * The endpoints for events. An event is a JSON document as {@code cyxcloud events --json} prints
+ * it.
+ */
 public final class EventApi {
     public record TopicInfo(String name, String description, boolean highVolume) {}
 
@@ -14,7 +17,8 @@ public final class EventApi {
 
     /**
      * Selects events. No topics means all except the high-volume ones. Times are Unix ms, and
-     * {@code toMs} is exclusive.
+     * {@code toMs} is exclusive. {@code activity} selects only changes to objects and buckets, and
+     * administrative changes.
      */
     public record EventQuery(
             List<String> topics,
@@ -25,7 +29,8 @@ public final class EventApi {
             long fromMs,
             @Nullable Long toMs,
             boolean oldestFirst,
-            @Nullable String cursor) {}
+            @Nullable String cursor,
+            boolean activity) {}
 
     /** Selects new events, like {@link EventQuery}. */
     public record EventSubscription(
@@ -33,7 +38,25 @@ public final class EventApi {
             @Nullable String text,
             @Nullable String bucket,
             @Nullable String disk,
-            @Nullable String principal) {}
+            @Nullable String principal,
+            boolean activity) {}
+
+    /**
+     * Selects requests, which must match all fields.
+     *
+     * @param prefix the start of the object key
+     * @param user a name or an access key
+     * @param operation any of these, as put_object or PutObject
+     * @param status any of these, as 403 or 4xx
+     */
+    public record TraceQuery(
+            @Nullable String bucket,
+            @Nullable String prefix,
+            @Nullable String user,
+            List<String> operation,
+            List<String> status,
+            boolean errors,
+            long durationMsMin) {}
 
     /**
      * A page may be empty although the search continues. It is complete when there is no cursor.
@@ -66,6 +89,14 @@ public final class EventApi {
                     EventSubscription.class,
                     EventStream.class,
                     "Follow new events.");
+    public static final Endpoint<TraceQuery, EventStream> TRACE =
+            Endpoint.get(
+                    "traceRequests",
+                    "/trace",
+                    ACTION,
+                    TraceQuery.class,
+                    EventStream.class,
+                    "Follow the requests to all gateways, with the causes of denials.");
 
     private EventApi() {}
 }

@@ -1,6 +1,5 @@
 package io.cyxcloud.admin.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.EventStream.Listener;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -16,8 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Broadcasts new events from the log to listeners. All listeners share one feed and one thread,
- * which exist only while there are listeners. A record is decoded only if a listener subscribes to
- * its topic. Thread-safe.
+ * which exist only while there are listeners. Thread-safe.
  */
 public final class EventBroadcaster implements AutoCloseable {
     /** Maximum number of concurrent listeners. Each adds work for every event that it receives. */
@@ -26,7 +24,7 @@ public final class EventBroadcaster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventBroadcaster.class);
 
     private final KafkaAccess kafka;
-    private final Map<Listener, EventFilter> listeners = new ConcurrentHashMap<>();
+    private final Map<Listener, EventFeed.Sink> listeners = new ConcurrentHashMap<>();
     private @Nullable EventFeed feed; // guarded by this
     private boolean closed; // guarded by this
 
@@ -37,13 +35,14 @@ public final class EventBroadcaster implements AutoCloseable {
     /**
      * Subscribes a listener to events appended from now on.
      *
+     * @param sink gets every record on the feed's thread, and passes some on to the listener
      * @return false if the listener limit is reached
      */
-    public synchronized boolean add(Listener listener, EventFilter filter) {
+    public synchronized boolean add(Listener listener, EventFeed.Sink sink) {
         if (closed || listeners.size() >= LISTENERS_MAX) {
             return false;
         }
-        listeners.put(listener, filter);
+        listeners.put(listener, sink);
         if (feed == null) {
             EventFeed opened = new EventFeed(kafka, sinceNow());
             feed = opened;
@@ -78,7 +77,7 @@ public final class EventBroadcaster implements AutoCloseable {
 
     private void run(EventFeed current) {
         try {
-            current.run(this::dispatch);
+            current.run(entry -> listeners.values().forEach(sink -> sink.accept(entry)));
         } catch (RuntimeException e) {
             LOG.warn("event feed failed", e);
             synchronized (this) {
@@ -91,27 +90,5 @@ public final class EventBroadcaster implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private void dispatch(EventFeed.Entry entry) {
-        String topic = entry.topic().baseName();
-        if (listeners.values().stream().noneMatch(filter -> filter.includesTopic(topic))) {
-            return;
-        }
-        PublicEvent.of(
-                        entry.topic(),
-                        entry.position(),
-                        entry.timestampMs(),
-                        entry::value,
-                        entry.isRedacted())
-                .ifPresent(event -> {
-                    JsonNode fields = event.fields();
-                    String line = event.line();
-                    listeners.forEach((listener, filter) -> {
-                        if (filter.includesTopic(topic) && filter.matches(fields)) {
-                            listener.onEvent(line);
-                        }
-                    });
-                });
     }
 }

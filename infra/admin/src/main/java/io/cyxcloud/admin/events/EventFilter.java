@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
  * @param terms search terms, such as a node id, which must all match. Each term is a set of
  *     alternatives, one of which must equal a value in the event.
  * @param text must be part of a value, in any case; empty matches every event
+ * @param activity selects only {@linkplain EventSummary#isActivity activity}
  */
-public record EventFilter(Set<String> topics, Set<Set<String>> terms, String text) {
+public record EventFilter(
+        Set<String> topics, Set<Set<String>> terms, String text, boolean activity) {
     private static final Set<String> HIGH_VOLUME_TOPICS =
             Topics.HIGH_VOLUME.stream()
                     .map(Topic::baseName)
@@ -30,12 +32,20 @@ public record EventFilter(Set<String> topics, Set<Set<String>> terms, String tex
 
     /** Creates a filter without a text. */
     public EventFilter(Set<String> topics, Set<Set<String>> terms) {
-        this(topics, terms, "");
+        this(topics, terms, "", false);
     }
 
     /** Returns whether the filter selects the topic. */
     public boolean includesTopic(String topic) {
+        if (activity && !EventSummary.ACTIVITY_TOPICS.contains(topic)) {
+            return false;
+        }
         return topics.isEmpty() ? !HIGH_VOLUME_TOPICS.contains(topic) : topics.contains(topic);
+    }
+
+    boolean selects(PublicEvent event) {
+        return (!activity || EventSummary.isActivity(event.value()))
+                && ((terms.isEmpty() && text.isEmpty()) || matches(event.fields()));
     }
 
     /** Returns whether an event matches all search terms. */

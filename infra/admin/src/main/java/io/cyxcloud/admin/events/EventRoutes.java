@@ -4,12 +4,14 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.EventStream;
 import io.cyxcloud.admin.api.Route;
+import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.topic.Topics;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Implements the endpoints for events. */
@@ -35,7 +37,8 @@ public final class EventRoutes {
                                                                 Topics.HIGH_VOLUME.contains(topic)))
                                                 .toList())),
                 Route.of(EventApi.SEARCH, (_, query) -> routes.search(query)),
-                Route.of(EventApi.FOLLOW, (_, subscription) -> routes.follow(subscription)));
+                Route.of(EventApi.FOLLOW, (_, subscription) -> routes.follow(subscription)),
+                Route.of(EventApi.TRACE, (_, query) -> routes.trace(query)));
     }
 
     private EventApi.EventPage search(EventApi.EventQuery query)
@@ -47,7 +50,8 @@ public final class EventRoutes {
                                 query.text(),
                                 query.bucket(),
                                 query.disk(),
-                                query.principal()));
+                                query.principal(),
+                                query.activity()));
         return LogSearches.of(cluster)
                 .run(kafka -> {
                     try (LogSource source = new LogSource(kafka, filter)) {
@@ -64,12 +68,38 @@ public final class EventRoutes {
     private EventStream follow(EventApi.EventSubscription subscription)
             throws IOException, InterruptedException {
         EventFilter filter = filter(subscription);
+        return stream(listener ->
+                entry -> {
+                    if (filter.includesTopic(entry.topic().baseName())) {
+                        PublicEvent.of(
+                                        entry.topic(),
+                                        entry.position(),
+                                        entry.timestampMs(),
+                                        entry::value,
+                                        entry.isRedacted())
+                                .filter(filter::selects)
+                                .ifPresent(event -> listener.onEvent(event.line()));
+                    }
+                });
+    }
+
+    private EventStream trace(EventApi.TraceQuery query) throws IOException, InterruptedException {
+        var filter = RequestTrace.filter(query);
+        if (!cluster.config().gateway().accessLog()) {
+            throw AdminException.conflict(
+                    "a trace reads the access log; set gateway.accessLog to true");
+        }
+        return stream(listener -> new RequestTrace(filter, listener));
+    }
+
+    private EventStream stream(Function<EventStream.Listener, EventFeed.Sink> sink)
+            throws IOException, InterruptedException {
         EventBroadcaster events =
                 cluster.shared(
                         EventBroadcaster.class,
                         () -> new EventBroadcaster(cluster.context().kafka()));
         return listener -> {
-            if (!events.add(listener, filter)) {
+            if (!events.add(listener, sink.apply(listener))) {
                 throw AdminException.unavailable(
                         "too many clients follow the events; close one and try again");
             }
@@ -99,6 +129,7 @@ public final class EventRoutes {
         return new EventFilter(
                 Set.copyOf(selection.topics()),
                 terms,
-                Objects.requireNonNullElse(selection.text(), ""));
+                Objects.requireNonNullElse(selection.text(), ""),
+                selection.activity());
     }
 }

@@ -156,7 +156,7 @@ final class LogSource implements EventSearch.Source, AutoCloseable {
     }
 
     private void deliver(ConsumerRecord<byte[], byte[]> record, Consumer<PublicEvent> sink) {
-        event(record).filter(event -> filter.matches(event.fields())).ifPresent(sink);
+        event(record).filter(filter::selects).ifPresent(sink);
     }
 
     private Optional<PublicEvent> event(ConsumerRecord<byte[], byte[]> record) {

@@ -1,9 +1,11 @@
 package io.cyxcloud.admin.events;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.codec.UnknownSchemaException;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -21,7 +23,7 @@ import java.util.function.Supplier;
  * A record as the API shows it. Like the archive, it has no secrets, keys, inline data, tags or
  * user metadata.
  */
-record PublicEvent(
+public record PublicEvent(
         Topic<?> topic, LogPosition position, long timestampMs, Object value, boolean redacted) {
     static final Comparator<PublicEvent> OLDEST_FIRST =
             Comparator.comparingLong(PublicEvent::timestampMs)
@@ -36,7 +38,7 @@ record PublicEvent(
     record Unreadable(String reason) {}
 
     /** Returns the event, or empty if it concerns the system bucket. */
-    static Optional<PublicEvent> of(
+    public static Optional<PublicEvent> of(
             Topic<?> topic,
             LogPosition position,
             long timestampMs,
@@ -68,12 +70,20 @@ record PublicEvent(
                         archived || redacted.isPresent()));
     }
 
+    /** Returns the values that a search can match. */
     JsonNode fields() {
-        return EventJson.render(value);
+        JsonNode fields = EventJson.render(value);
+        return Json.MAPPER
+                .createArrayNode()
+                .add(fields)
+                .add(EventJson.render(EventSummary.of(value, fields)));
     }
 
-    String line() {
-        return EventJson.line(topic, position, timestampMs, value, redacted);
+    /** Returns the event and its summary as one line of JSON. */
+    public String line() {
+        ObjectNode line = EventJson.document(topic, position, timestampMs, value, redacted);
+        line.set("summary", EventJson.render(EventSummary.of(value, line.path("value"))));
+        return line.toString();
     }
 
     private static <T> Function<Object, Optional<Object>> redactor(Topic<T> topic) {

@@ -84,22 +84,7 @@ record AccessCheck(Identities identities) {
     }
 
     private static PolicyApi.AccessResult result(Reason reason) {
-        return new PolicyApi.AccessResult(
-                reason.allows(),
-                switch (reason) {
-                    case IDENTITY_DENIES -> "A policy of the user or its groups denies it.";
-                    case POLICY_DENIES -> "The bucket policy denies it.";
-                    case ROOT, OWNER -> "The user owns the account.";
-                    case OWN_LISTING -> "Every user may list the buckets that it can use.";
-                    case IDENTITY_ALLOWS -> "A policy of the user or its groups allows it.";
-                    case POLICY_ALLOWS -> "The bucket policy allows it.";
-                    case ACL_GRANTS -> "The bucket's ACL grants it.";
-                    case OTHER_ACCOUNT ->
-                            "The bucket belongs to another account, and the user's Allow does not name it literally.";
-                    case POLICY_CANNOT_GRANT ->
-                            "The bucket policy cannot grant it: the action needs an identity policy, or public access is restricted.";
-                    case NO_ALLOW -> "No policy allows it.";
-                });
+        return new PolicyApi.AccessResult(reason.allows(), reason.text());
     }
 
     /** Loads the user's current policies into a store of their own. */

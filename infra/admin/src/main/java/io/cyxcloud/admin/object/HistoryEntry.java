@@ -55,7 +55,7 @@ import java.util.stream.Collectors;
  */
 record HistoryEntry(
         Topic<?> topic, LogPosition position, long atMs, Object event, boolean redacted) {
-    /** Returns the event in the format of {@code cyxcloud events}. */
+    /** Returns the event in the format of {@code cyxcloud events --json}. */
     String json() {
         return EventJson.line(topic, position, atMs, event, redacted);
     }

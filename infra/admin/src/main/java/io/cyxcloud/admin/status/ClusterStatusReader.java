@@ -148,6 +148,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final Supplier<List<String>> findings;
     private final CloseableStack sources = new CloseableStack();
     private final DisksFold nodes = new DisksFold();
+    private final TrafficHistory traffic = new TrafficHistory();
     private final StatusSource<ClusterMap> map;
     private final StatusSource<Folded> feed;
     private final StatusSource<List<Alert>> quarantine;
@@ -337,6 +338,11 @@ public final class ClusterStatusReader implements AutoCloseable {
                 roles);
     }
 
+    /** Returns the S3 traffic up to the last {@link #read}. */
+    public TrafficHistory traffic() {
+        return traffic;
+    }
+
     @Override
     public void close() {
         sources.close();
@@ -491,8 +497,10 @@ public final class ClusterStatusReader implements AutoCloseable {
         private void accept(EventFeed.Entry entry) {
             switch (entry.value()) {
                 case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
-                case RoleReport report ->
-                        roles.apply(report, entry.timestampMs(), System.currentTimeMillis());
+                case RoleReport report -> {
+                    roles.apply(report, entry.timestampMs(), System.currentTimeMillis());
+                    traffic.apply(entry.position().offset(), entry.timestampMs(), report.traffic());
+                }
                 case RepairScheduled command -> repairs.apply(command);
                 case IntegrityEvent event -> integrity = integrity.apply(event);
                 case PurgeEvent event -> purges = purges.apply(entry.position().offset(), event);

@@ -19,6 +19,6 @@ class SampleHistoryTest {
     }
 
     private static Sample sample(long atMs) {
-        return new Sample(atMs, 0, 0, 0, 0, 0, 0, 0);
+        return new Sample(atMs, 0, 0, 0, 0);
     }
 }

@@ -33,7 +33,7 @@ public final class CommandGroups {
                     new Group(
                             "Cluster operations",
                             "status doctor machine join-token rebalance verify config"),
-                    new Group("Events and billing", "events schemas projection usage settle"),
+                    new Group("Events and billing", "trace events schemas projection usage settle"),
                     new Group(
                             "Log maintenance and recovery",
                             "log topics quarantine store recover salvage drill"),

@@ -1,9 +1,13 @@
 package io.cyxcloud.cli.log;
 
 import io.cyxcloud.admin.HttpAdminClient;
+import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.OutageWait;
 import io.cyxcloud.admin.events.EventApi;
+import io.cyxcloud.admin.events.EventSummary;
+import io.cyxcloud.admin.events.PublicEvent;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
@@ -35,11 +39,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * Prints the archive and the event log as JSON, one record per line, in order within each
- * partition.
- */
-@Command(name = "events", description = "Print events as JSON lines.")
+/** Prints the archive and the event log, one record per line, in order within each partition. */
+@Command(name = "events", description = "Show who changed what, or the records of any topic.")
 public final class EventsCommand implements Callable<Integer> {
     private static final String PREFIX = "cyx.";
 
@@ -47,7 +48,7 @@ public final class EventsCommand implements Callable<Integer> {
             names = "--topic",
             paramLabel = "T",
             description =
-                    "Topic to read, such as object-events. May be repeated. Default: all except"
+                    "Topic to read, such as object-events. May be repeated. Default: changes to objects, buckets, users and the cluster; with --json, all topics except"
                             + " heartbeats, role-reports, checkpoints and access-log.")
     private List<String> topics = new ArrayList<>();
 
@@ -67,6 +68,9 @@ public final class EventsCommand implements Callable<Integer> {
                     "Read only the records that are still in Kafka. Needs no metadata instance.")
     private boolean noArchive;
 
+    @Option(names = "--json", description = "Print the raw records as JSON lines.")
+    private boolean json;
+
     @Mixin private AdminOptions admin = new AdminOptions();
 
     private final PrintStream out =
@@ -75,11 +79,14 @@ public final class EventsCommand implements Callable<Integer> {
                     false,
                     StandardCharsets.UTF_8);
 
+    private boolean hasHeader; // guarded by out
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Topic<?>> selected = selected();
-        if (admin.remote().isPresent()) {
-            remote(selected.stream().map(Topic::baseName).toList());
+        boolean needsSorting = isActivity() && !follow && !noArchive && from != EventTail.From.NOW;
+        if (admin.remote().isPresent() || needsSorting) {
+            printFromApi(selected.stream().map(Topic::baseName).toList());
             return 0;
         }
         CyxConfig config = admin.cluster().awaitCluster("events");
@@ -99,20 +106,23 @@ public final class EventsCommand implements Callable<Integer> {
     }
 
     /** Prints events in time order. The API redacts them as the archive does. */
-    private void remote(List<String> names) throws IOException, InterruptedException {
+    private void printFromApi(List<String> names) throws IOException, InterruptedException {
         if (noArchive || (from != null && follow != (from == EventTail.From.NOW))) {
             throw new OperatorException(
                     "with an endpoint, events prints either all past events or, with --follow, new ones. For --no-archive and other uses of --from, select the cluster with --data or --config");
         }
-        try (HttpAdminClient client = (HttpAdminClient) admin.open("events")) {
+        try (AdminClient client = admin.open("events")) {
             if (follow) {
-                client.follow(
-                        EventApi.FOLLOW,
-                        new EventApi.EventSubscription(names, null, null, null, null),
-                        line -> {
-                            print(line);
-                            return !out.checkError();
-                        });
+                ((HttpAdminClient) client)
+                        .follow(
+                                EventApi.FOLLOW,
+                                new EventApi.EventSubscription(
+                                        names, null, null, null, null, isActivity()),
+                                () -> {},
+                                line -> {
+                                    print(line);
+                                    return !out.checkError();
+                                });
                 return;
             }
             String cursor = null;
@@ -121,11 +131,24 @@ public final class EventsCommand implements Callable<Integer> {
                         client.call(
                                 EventApi.SEARCH,
                                 new EventApi.EventQuery(
-                                        names, null, null, null, null, 0, null, true, cursor));
+                                        names,
+                                        null,
+                                        null,
+                                        null,
+                                        null,
+                                        0,
+                                        null,
+                                        true,
+                                        cursor,
+                                        isActivity()));
                 page.events().forEach(this::print);
                 cursor = page.cursor();
             } while (!out.checkError() && cursor != null);
         }
+    }
+
+    private boolean isActivity() {
+        return topics.isEmpty() && !json;
     }
 
     private List<Topic<?>> selected() {
@@ -142,6 +165,8 @@ public final class EventsCommand implements Callable<Integer> {
         if (selected.isEmpty()) {
             Topics.ALL.stream()
                     .filter(topic -> !Topics.HIGH_VOLUME.contains(topic))
+                    .filter(topic ->
+                            json || EventSummary.ACTIVITY_TOPICS.contains(topic.baseName()))
                     .forEach(selected::add);
         }
         return selected;
@@ -228,13 +253,21 @@ public final class EventsCommand implements Callable<Integer> {
         return new EventTail.Sink<>() {
             @Override
             public void accept(LogPosition position, long timestampMs, T value) {
-                print(EventJson.line(topic, position, timestampMs, value));
-                afterLine.run();
+                show(position, timestampMs, value, false);
             }
 
             @Override
             public void redacted(LogPosition position, long timestampMs, T value) {
-                print(EventJson.line(topic, position, timestampMs, value, true));
+                show(position, timestampMs, value, true);
+            }
+
+            private void show(LogPosition position, long timestampMs, T value, boolean redacted) {
+                if (json) {
+                    print(EventJson.line(topic, position, timestampMs, value, redacted));
+                } else if (!isActivity() || EventSummary.isActivity(value)) {
+                    PublicEvent.of(topic, position, timestampMs, () -> value, redacted)
+                            .ifPresent(event -> print(event.line()));
+                }
                 afterLine.run();
             }
 
@@ -248,7 +281,12 @@ public final class EventsCommand implements Callable<Integer> {
 
     private void print(String line) {
         synchronized (out) {
-            out.println(line);
+            if (!json && !hasHeader) {
+                out.println(EventText.EVENT_HEADER);
+                hasHeader = true;
+            }
+            out.println(
+                    json ? Terminal.escapeControls(line) : EventText.event(EventText.parse(line)));
         }
     }
 }

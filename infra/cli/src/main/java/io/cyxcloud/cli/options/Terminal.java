@@ -6,11 +6,16 @@ import io.cyxcloud.tools.transfer.TransferProgress;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Terminal interaction for commands: confirmation prompts, progress and results. */
 public final class Terminal {
+    /** Includes the characters that reverse the direction of text. */
+    private static final Pattern CONTROLS =
+            Pattern.compile("[\\p{Cc}\\u2028-\\u202e\\u2066-\\u2069]");
+
     private Terminal() {}
 
     /**
@@ -71,18 +76,13 @@ public final class Terminal {
 
     /** Escapes control characters so that a key always occupies one line. */
     public static String escape(String key) {
-        StringBuilder escape = new StringBuilder(key.length());
-        key.codePoints()
-                .forEach(point -> {
-                    if (point == '\\') {
-                        escape.append("\\\\");
-                    } else if (Character.isISOControl(point)) {
-                        escape.append("\\u%04x".formatted(point));
-                    } else {
-                        escape.appendCodePoint(point);
-                    }
-                });
-        return escape.toString();
+        return escapeControls(key.replace("\\", "\\\\"));
+    }
+
+    /** Like {@link #escape}, but keeps backslashes, so that a line of JSON keeps its value. */
+    public static String escapeControls(String text) {
+        return CONTROLS.matcher(text)
+                .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     }
 
     /** Throws a usage error if an option is given together with any of the others. */

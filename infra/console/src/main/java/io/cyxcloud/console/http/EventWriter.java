@@ -39,6 +39,11 @@ final class EventWriter implements EventStream.Listener {
         write("data: " + event + "\n\n");
     }
 
+    @Override
+    public boolean isBehind() {
+        return pending.get() > pendingMax * 9 / 10;
+    }
+
     /** Sends an SSE comment so that the connection does not time out as idle. */
     void keepAlive() {
         write(": here\n\n");

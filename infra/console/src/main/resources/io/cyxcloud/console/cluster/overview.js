@@ -1,15 +1,14 @@
-// The cluster overview: alerts, key figures, the map, redundancy and charts.
+// The cluster overview: alerts, key figures, traffic, the map and redundancy.
 import {chart, wholeNumber} from '../chart.js';
 import {bytes, card, el, every, get, moment, number, percent, plural} from '../page.js';
-import {empty, figure, heading, live} from '../ui.js';
+import {empty, figure, heading, live, update} from '../ui.js';
 import {clusterMap, fullness} from './map.js';
 import {toleranceCard} from './status.js';
+import {traffic} from './traffic.js';
 
 const SERIES_MS = 5000;
 const rate = value => value.toFixed(value < 10 ? 1 : 0);
 const CHARTS = [
-  {title: 'Object commands per second', format: rate, series: [{key: 'objectCommands', label: 'commands'}]},
-  {title: 'Shard events per second', format: rate, series: [{key: 'shardEvents', label: 'events'}]},
   {
     title: 'Slowest disk, p99',
     format: us => rate(us / 1000) + ' ms',
@@ -32,10 +31,22 @@ export async function overview(container, _parameters, signal) {
   if (moment.at)
     return container.replaceChildren(heading('Overview'), past(await get('status', {asOf: moment.at}, signal)));
   const charts = CHARTS.map(one => chart(one, signal));
+  const below = el('div');
+  async function load() {
+    let status;
+    try {
+      status = await get('status', {}, signal);
+      return present(status);
+    } finally {
+      update(below, status?.disks.length > 0 && layout(status));
+    }
+  }
   container.replaceChildren(
     heading('Overview'),
-    live(() => get('status', {}, signal).then(present), signal),
-    card('Last hour', el('div', {class: 'plots'}, charts)),
+    live(load, signal),
+    traffic(signal),
+    below,
+    card('Disks in the last hour', el('div', {class: 'plots'}, charts)),
   );
   every(
     SERIES_MS,
@@ -51,16 +62,16 @@ export async function overview(container, _parameters, signal) {
 const present = status => [
   status.reasons.map(reason => el('p', {class: 'reason ' + status.state}, reason)),
   status.activeAlerts.length > 0 && card('Active alerts', status.activeAlerts.map(alert)),
-  status.disks.length > 0 && [
-    el('div', {class: 'figures'}, figures(status)),
-    el(
-      'div',
-      {class: 'columns'},
-      card('Cluster map', clusterMap(status.disks, status.atMs)),
-      el('div', {}, toleranceCard(status), card('Redundancy', histogram(status.redundancy))),
-    ),
-  ],
+  status.disks.length > 0 && el('div', {class: 'figures'}, figures(status)),
 ];
+
+const layout = status =>
+  el(
+    'div',
+    {class: 'columns'},
+    card('Cluster map', clusterMap(status.disks, status.atMs)),
+    el('div', {}, toleranceCard(status), card('Redundancy', histogram(status.redundancy))),
+  );
 
 /** Chunk counts are not available for the past. */
 function past({disks: nodes, epoch, atMs}) {

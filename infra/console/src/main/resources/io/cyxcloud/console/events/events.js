@@ -13,7 +13,7 @@ const id = event => `${event.topic}/${event.partition}/${event.offset}`;
 const when = {title: 'Time', cell: event => el('span', {class: 'event-time'}, time(Date.parse(event.timestamp)))};
 
 /** Keeps its element, so that new events do not close it. */
-function details(event, summary) {
+export function details(event, summary) {
   event.element ??= el(
     'details',
     {class: 'event'},
@@ -23,14 +23,6 @@ function details(event, summary) {
   return event.element;
 }
 
-function gist(value) {
-  const {bucketName, key, name, user, disk, call} = value;
-  const known = [bucketName, key, name, user, disk, call?.principal, call?.operation].filter(
-    part => part && typeof part === 'string',
-  );
-  return known.join(' · ') || 'Details';
-}
-
 function outcome({type, value}) {
   if (type === 'ChangeFinished') return value.status === 200 ? 'Succeeded' : `Failed: ${value.error}`;
   return {ChangeStarted: 'Started', ChangeDenied: 'Denied'}[type] ?? type;
@@ -38,10 +30,12 @@ function outcome({type, value}) {
 
 const EVENT_COLUMNS = [
   when,
-  {title: 'Topic', cell: event => event.topic.replace('cyx.', '')},
-  {title: 'Type', cell: event => event.type},
-  {title: 'Event', cell: event => details(event, gist(event.value))},
+  {title: 'User', cell: ({summary}) => summary.user},
+  {title: 'Action', cell: event => details(event, `${event.summary.action} ${event.summary.detail}`)},
+  {title: 'Bucket', cell: ({summary}) => summary.bucket},
+  {title: 'Key', cell: ({summary}) => summary.key},
 ];
+const TOPIC_COLUMN = {title: 'Topic', cell: event => event.topic.replace('cyx.', '')};
 
 const AUDIT_COLUMNS = [
   when,
@@ -54,14 +48,15 @@ const AUDIT_COLUMNS = [
 export async function events(container, parameters, signal) {
   const {topics} = await get('events/topics', {}, signal);
   const choices = [
-    ['', 'All except high-volume topics'],
+    ['', 'Activity'],
+    ['all', 'All except high-volume topics'],
     ...topics.map(topic => [topic.name, topic.name.replace('cyx.', '')]),
   ];
   await show(container, signal, {
     title: 'Events',
     path: 'events',
     parameters,
-    columns: EVENT_COLUMNS,
+    columns: new URLSearchParams(parameters).has('topics') ? [...EVENT_COLUMNS, TOPIC_COLUMN] : EVENT_COLUMNS,
     fields: given => [
       field('Topic', select('topics', choices, given.topics ?? '')),
       field('Bucket', input('bucket', {value: given.bucket ?? ''})),
@@ -84,7 +79,8 @@ async function show(container, signal, {title, path, parameters, columns, topics
   await styleSheet('events/events.css');
   const given = parameters instanceof URLSearchParams ? Object.fromEntries(parameters) : parameters;
   const filter = {
-    topics: topics ?? given.topics,
+    topics: topics ?? (given.topics === 'all' ? null : given.topics),
+    activity: !topics && !given.topics && !given.disk,
     text: given.text,
     bucket: given.bucket,
     disk: given.disk,
@@ -169,7 +165,7 @@ async function show(container, signal, {title, path, parameters, columns, topics
         'div',
         {class: 'event-filters'},
         field('Text', input('text', {value: given.text ?? ''})),
-        field('Principal', input('principal', {value: given.principal ?? ''})),
+        field('User', input('principal', {value: given.principal ?? ''})),
         ...fields(given),
         field('From (UTC)', input('from', {type: 'datetime-local', value: given.from ?? ''})),
         field('To (UTC)', input('to', {type: 'datetime-local', value: given.to ?? ''})),

@@ -195,7 +195,7 @@ class SettlementIT {
     private static AccessRecord request() {
         return new AccessRecord(
                 "", 0, 1, "GET", "", "metered", "", "", 200, "", false, 0, 500, "", "", "", false,
-                "", 4);
+                "", 4, "", "");
     }
 
     private static ShardStored stored(int index) {

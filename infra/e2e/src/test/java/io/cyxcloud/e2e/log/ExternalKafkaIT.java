@@ -80,7 +80,7 @@ class ExternalKafkaIT {
             // The log was truncated, and no metadata instance runs that could serve its archive.
             assertThat(
                             imported.runWithoutCluster(
-                                    "events", "--topic", "object-events", "--no-archive"))
+                                    "events", "--topic", "object-events", "--no-archive", "--json"))
                     .contains("\"later\"");
         }
     }

@@ -28,6 +28,7 @@ import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.runtime.metrics.MeterGroup;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
+import io.cyxcloud.runtime.metrics.TrafficWindow;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.runtime.trace.Traces;
 import io.cyxcloud.shardstore.client.ShardClient;
@@ -66,6 +67,7 @@ public final class ProcessContext implements AutoCloseable {
     private final CloseableStack opened = new CloseableStack();
     private final LocalDisks localDisks = new LocalDisks();
     private final LatencyWindow logWrites = new LatencyWindow();
+    private final TrafficWindow traffic = new TrafficWindow();
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
     private final Object integrityLock = new Object();
     private @Nullable IntegrityView integrity; // guarded by integrityLock
@@ -240,6 +242,11 @@ public final class ProcessContext implements AutoCloseable {
     /** Returns the latencies of the S3 writes that go only to the log, which no disk can report. */
     public LatencyWindow logWrites() {
         return logWrites;
+    }
+
+    /** Returns the requests of this process's gateway since its last role report. */
+    public TrafficWindow traffic() {
+        return traffic;
     }
 
     /** Returns the disks that run in this process. */

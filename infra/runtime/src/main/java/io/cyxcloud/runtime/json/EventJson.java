@@ -3,7 +3,6 @@ package io.cyxcloud.runtime.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
@@ -38,6 +37,16 @@ public final class EventJson {
             long timestampMs,
             Object value,
             boolean redacted) {
+        return document(topic, position, timestampMs, value, redacted).toString();
+    }
+
+    /** Returns the JSON object of a record's line. */
+    public static ObjectNode document(
+            Topic<?> topic,
+            LogPosition position,
+            long timestampMs,
+            Object value,
+            boolean redacted) {
         ObjectNode line = JSON.objectNode();
         line.put("topic", topic.baseName());
         line.put("partition", position.partition());
@@ -52,11 +61,7 @@ public final class EventJson {
             object.remove("type"); // The type is already at the top level.
         }
         line.set("value", fields);
-        try {
-            return Json.MAPPER.writeValueAsString(line);
-        } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return line;
     }
 
     /** Renders rows as JSON Lines. */

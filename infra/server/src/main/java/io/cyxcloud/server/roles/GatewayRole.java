@@ -320,8 +320,13 @@ final class GatewayRole {
             GatewayMeters meters,
             BrokerDiskGate gate,
             CloseableStack parts) {
+        RequestListener counters =
+                request -> {
+                    meters.onCompleted(request);
+                    context.traffic().add(request);
+                };
         if (!config.gateway().accessLog()) {
-            return meters;
+            return counters;
         }
         AccessLog accessLog =
                 parts.add(
@@ -332,8 +337,9 @@ final class GatewayRole {
                                                 "cyxcloud-access",
                                                 AccessLog.LIMITS))));
         GatewayMeters.watch(parts.add(context.meters()), accessLog);
+        context.traffic().watchAccessLog(accessLog::lostCount);
         return request -> {
-            meters.onCompleted(request);
+            counters.onCompleted(request);
             if (gate.isFull()) {
                 accessLog.drop(); // reads must not use up the space that deletes need
             } else {

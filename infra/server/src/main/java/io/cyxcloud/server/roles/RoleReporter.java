@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.events.access.Traffic;
 import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.disk.RoleReport.RoleReadiness;
 import io.cyxcloud.events.log.EventLog;
@@ -9,6 +10,7 @@ import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.runtime.metrics.TrafficWindow;
 import io.cyxcloud.shardstore.engine.api.LatencyWindow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells {@code status}, through the log, whether a process's gateway, worker and repair are ready.
@@ -41,9 +44,11 @@ public final class RoleReporter {
     private final HealthChecks checks;
     private final EventLog log;
     private final LatencyWindow logWrites;
+    private final TrafficWindow traffic;
     private final Map<RoleKind, Long> unreadySinceNs = new EnumMap<>(RoleKind.class);
     private List<RoleReadiness> reported = List.of();
     private long reportedNs;
+    private @Nullable Traffic unreported;
 
     private RoleReporter(String name, List<RoleKind> roles, ProcessContext context) {
         this.name = name;
@@ -51,6 +56,7 @@ public final class RoleReporter {
         this.checks = context.healthChecks();
         this.log = context.backgroundLog();
         this.logWrites = context.logWrites();
+        this.traffic = context.traffic();
     }
 
     /**
@@ -82,6 +88,7 @@ public final class RoleReporter {
                 // One at a time, or an outage of the log would end with a queue of old reports.
                 var _ = append(now).get();
                 reported = now;
+                unreported = null;
             } catch (ExecutionException _) {
                 return RoleReport.PERIOD; // status takes the silence for an absence
             }
@@ -109,7 +116,10 @@ public final class RoleReporter {
 
     private CompletableFuture<?> append(List<RoleReadiness> readiness) {
         LatencyWindow.Snapshot writes = logWrites.take();
-        var report = new RoleReport(name, readiness, writes.count(), writes.p99Us());
+        if (unreported == null) {
+            unreported = traffic.take();
+        }
+        var report = new RoleReport(name, readiness, writes.count(), writes.p99Us(), unreported);
         return log.append(Topics.ROLE_REPORTS, 0, RecordKeys.ofText(name), report);
     }
 }

@@ -120,7 +120,7 @@ class DeployedQueryTest {
             String operation, int status, String errorCode, boolean cutOff) {
         return new AccessRecord(
                 "", 0, 1, "", operation, "", "", "", status, errorCode, cutOff, 0, 0, "", "", "",
-                false, "", 4);
+                false, "", 4, "", "");
     }
 
     private static ClusterStatus chunksOfEveryKind(boolean isRecounting) {

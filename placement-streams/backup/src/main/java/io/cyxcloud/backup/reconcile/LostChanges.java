@@ -22,7 +22,8 @@ public final class LostChanges {
      * Reads the event topics that Kafka still has. A change whose events were lost together with
      * its command cannot be found.
      *
-     * @param lines receives each event as a JSON line, in the format of {@code cyxcloud events}
+     * @param lines receives each event as a JSON line, in the format of {@code cyxcloud events
+     *     --json}
      * @param progress receives a line for each topic
      * @return the number of events
      */

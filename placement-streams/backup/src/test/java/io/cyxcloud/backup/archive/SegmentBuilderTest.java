@@ -155,7 +155,9 @@ class SegmentBuilderTest {
                             "10.0.0.1",
                             true,
                             "aws-cli/2",
-                            4));
+                            4,
+                            "",
+                            ""));
         }
 
         long sizeBytes = 0;

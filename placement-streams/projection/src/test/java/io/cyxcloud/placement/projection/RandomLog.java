@@ -284,7 +284,9 @@ final class RandomLog {
                 "127.0.0.1",
                 false,
                 "curl",
-                4);
+                4,
+                "",
+                "");
     }
 
     private ClusterMap map(int epoch) {

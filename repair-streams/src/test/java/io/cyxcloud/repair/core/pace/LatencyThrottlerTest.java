@@ -164,7 +164,7 @@ class LatencyThrottlerTest {
     private double report(long writeCount, long p99Us) {
         for (int i = 0; i < MINUTE_S; i++) {
             simulate(2, 0, 0);
-            foreground.onReport(new RoleReport("m1", List.of(), writeCount, p99Us), nowMs);
+            foreground.onReport(new RoleReport("m1", List.of(), writeCount, p99Us, null), nowMs);
         }
         return foreground.throttle().ofCluster();
     }

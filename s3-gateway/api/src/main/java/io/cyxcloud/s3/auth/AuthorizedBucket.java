@@ -41,7 +41,7 @@ public final class AuthorizedBucket {
     private List<RequiredPermission> required;
     private @Nullable Runnable authorizeFoundAgain;
     private @Nullable BucketId evaluated;
-    private boolean allowed;
+    private Optional<Denial> denial = Optional.empty();
 
     /**
      * Creates an instance without looking up the bucket.
@@ -124,7 +124,7 @@ public final class AuthorizedBucket {
                         .orElseThrow(
                                 () -> S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name));
         if (!isAllowed(row)) {
-            throw accessDenied();
+            throw accessDenied().because(denial.orElseThrow().cause());
         }
         return row;
     }
@@ -142,9 +142,7 @@ public final class AuthorizedBucket {
         required = required.stream().map(one -> withDocument(one, root, document)).toList();
         evaluated = null;
         if (required.stream().anyMatch(one -> one.action() == Action.CREATE_BUCKET)) {
-            if (authorizer.denies(name, required)) {
-                throw accessDenied();
-            }
+            authorizer.denialWithoutBucket(name, required).ifPresent(Denial::reject);
         } else if (authorizeFoundAgain != null) {
             authorizeFoundAgain.run();
         } else {
@@ -164,9 +162,9 @@ public final class AuthorizedBucket {
         return required.stream().anyMatch(RequiredPermission::afterLookup);
     }
 
-    /** Returns whether {@link #authorizeFound} can pass with this ACL, given suitable tags. */
-    public boolean mayAllowFound(@Nullable Acl acl) {
-        return authorizer.allowsAfterLookup(row(), required, acl, null, false);
+    /** Returns why {@link #authorizeFound} cannot pass with this ACL, whatever the tags. */
+    public Optional<Denial> denialOfFound(@Nullable Acl acl) {
+        return authorizer.denialAfterLookup(row(), required, acl, null, false);
     }
 
     /**
@@ -188,9 +186,7 @@ public final class AuthorizedBucket {
                     found.row().name().text());
             return;
         }
-        if (!authorizer.allowsAfterLookup(row(), required, acl, tags, false)) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        authorizer.denialAfterLookup(row(), required, acl, tags, false).ifPresent(Denial::reject);
     }
 
     /**
@@ -205,20 +201,20 @@ public final class AuthorizedBucket {
                 required.stream()
                         .flatMap(one -> Stream.of(one, one.withVersion(versionId)))
                         .toList();
-        if (!tagSets.stream()
-                .allMatch(tags -> authorizer.allowsAfterLookup(row, both, acl, tags, true))) {
-            throw S3Error.ACCESS_DENIED.failure();
+        for (Map<String, String> tags : tagSets) {
+            authorizer.denialAfterLookup(row, both, acl, tags, true).ifPresent(Denial::reject);
         }
     }
 
     private boolean isAllowed(BucketRow row) {
         if (!row.bucket().equals(evaluated)) {
-            allowed =
-                    (expectedOwner == null || AccountId.identifies(expectedOwner, row.owner()))
-                            && authorizer.allows(row, required);
+            denial =
+                    expectedOwner == null || AccountId.identifies(expectedOwner, row.owner())
+                            ? authorizer.denial(row, required)
+                            : Optional.of(() -> "The request expects another bucket owner.");
             evaluated = row.bucket();
         }
-        return allowed;
+        return denial.isEmpty();
     }
 
     private S3Exception accessDenied() {

@@ -1,11 +1,13 @@
 package io.cyxcloud.s3.auth;
 
 import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.BucketAccess;
+import io.cyxcloud.s3.policy.core.BucketAccess.Reason;
 import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
@@ -18,6 +20,10 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,23 +51,45 @@ public record RequestAuthorizer(
 
     /** Returns whether the sender has all required permissions in the bucket. */
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
+        return denial(bucket, required).isEmpty();
+    }
+
+    /** Returns the denial of the first permission that the sender lacks in the bucket. */
+    public Optional<Denial> denial(BucketRow bucket, List<RequiredPermission> required) {
         Requester requester = requester();
         boolean inAccount = bucket.owner().equals(requester.account());
         boolean controlsPolicy = requester.controlsPolicy(inAccount);
         if (required.isEmpty() && (controlsPolicy || requester.policies().mayAllow())) {
-            return true;
+            return Optional.empty();
         }
         // skip the bucket policy, so that its owner can replace one that no longer parses
         BucketAccess access =
                 controlsPolicy && required.stream().allMatch(one -> one.action().isOwnerOnly())
                         ? policies.readWithoutPolicy(bucket)
                         : access(bucket, requester);
-        return isUnrestricted(requester, access)
-                || access.allows(
-                        inAccount,
-                        required.stream()
-                                .map(one -> request(bucket.name(), bucket, requester, one))
-                                .toList());
+        if (isUnrestricted(requester, access)) {
+            return Optional.empty();
+        }
+        if (required.isEmpty() && !access.allows(inAccount, List.of())) {
+            return Optional.of(Reason.NO_ALLOW::text);
+        }
+        return firstDenial(
+                access,
+                required.stream().map(one -> request(bucket.name(), bucket, requester, one)),
+                request -> access.decide(inAccount, request));
+    }
+
+    private static Optional<Denial> firstDenial(
+            BucketAccess access,
+            Stream<PolicyRequest> requests,
+            Function<PolicyRequest, Reason> decide) {
+        for (PolicyRequest request : requests.toList()) {
+            Reason reason = decide.apply(request);
+            if (!reason.allows()) {
+                return Optional.of(() -> access.explain(reason, request));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns whether a Deny in the sender's or the bucket's policy applies to any permission. */
@@ -85,11 +113,20 @@ public record RequestAuthorizer(
      * @param bucket the bucket name, or {@code *} if the operation has no bucket
      */
     public boolean denies(String bucket, List<RequiredPermission> required) {
+        return denialWithoutBucket(bucket, required).isPresent();
+    }
+
+    /** Like {@link #denies}, with the cause. */
+    public Optional<Denial> denialWithoutBucket(String bucket, List<RequiredPermission> required) {
         Requester requester = requester();
-        return !requester.root()
-                && required.stream()
-                        .map(permission -> request(bucket, null, requester, permission))
-                        .anyMatch(request -> !BucketAccess.decideWithoutBucket(request).allows());
+        return requester.root()
+                ? Optional.empty()
+                : firstDenial(
+                        BucketAccess.none(
+                                Objects.requireNonNullElse(
+                                        requester.account(), RequestOrigin.ANONYMOUS)),
+                        required.stream().map(one -> request(bucket, null, requester, one)),
+                        BucketAccess::decideWithoutBucket);
     }
 
     /**
@@ -125,7 +162,7 @@ public record RequestAuthorizer(
      * @param historical whether this is a past state of the object; stale reads are treated the
      *     same way
      */
-    boolean allowsAfterLookup(
+    Optional<Denial> denialAfterLookup(
             BucketRow bucket,
             List<RequiredPermission> required,
             @Nullable Acl objectAcl,
@@ -134,21 +171,17 @@ public record RequestAuthorizer(
         Requester requester = requester();
         BucketAccess access = access(bucket, requester);
         if (isUnrestricted(requester, access)) {
-            return true;
+            return Optional.empty();
         }
         boolean inAccount = bucket.owner().equals(requester.account());
-        return required.stream()
-                .filter(RequiredPermission::afterLookup)
-                .allMatch(permission ->
-                        access.allowsAfterLookup(
-                                inAccount,
-                                request(
-                                        bucket.name(),
-                                        bucket,
-                                        requester,
-                                        permission.withTags(tags)),
-                                objectAcl,
-                                historical || staleOk));
+        return firstDenial(
+                access,
+                required.stream()
+                        .filter(RequiredPermission::afterLookup)
+                        .map(one -> request(bucket.name(), bucket, requester, one.withTags(tags))),
+                request ->
+                        access.decideAfterLookup(
+                                inAccount, request, objectAcl, historical || staleOk));
     }
 
     /**

@@ -122,7 +122,9 @@ public final class Upload implements BodySource {
         return switch (signature) {
             case SigV4.Verified verified -> ChunkSigner.of(verified);
             case Authentication.Unchained _, Authentication.Anonymous _ ->
-                    throw S3Error.ACCESS_DENIED.failure();
+                    throw S3Error.ACCESS_DENIED
+                            .failure()
+                            .because("Signed chunks need a Version 4 signature.");
         };
     }
 

@@ -14,6 +14,7 @@ import io.cyxcloud.s3.acl.core.AclHeaders;
 import io.cyxcloud.s3.acl.core.BucketAclDocument;
 import io.cyxcloud.s3.acl.core.Ownership;
 import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.Denial;
 import io.cyxcloud.s3.auth.DocumentValues;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.SigV4;
@@ -226,9 +227,9 @@ public final class CreateBucket implements OperationHandler {
         RequiredPermission tagging =
                 new RequiredPermission(Action.TAG_RESOURCE, null, null, false)
                         .withDocument(DocumentValues.ofTags(tags));
-        if (call.authorizer().denies(call.bucketName(), List.of(tagging))) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        call.authorizer()
+                .denialWithoutBucket(call.bucketName(), List.of(tagging))
+                .ifPresent(Denial::reject);
         return Bytes.copyOf(Tagging.document(tags).getBytes(StandardCharsets.UTF_8));
     }
 

@@ -10,6 +10,7 @@ import io.cyxcloud.s3.annotation.ListObjectAnnotations;
 import io.cyxcloud.s3.annotation.PutObjectAnnotation;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
 import io.cyxcloud.s3.auth.BucketAccessCache;
+import io.cyxcloud.s3.auth.Denial;
 import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
@@ -237,6 +238,7 @@ public final class S3Dispatcher {
                     signatures.requireV4(head, backend.credentials(), backend.nowMs().getAsLong());
             return serve(ControlApi.resolve(head), resource, signature, body, peer, context);
         } catch (S3Exception e) {
+            context.setDenial(e.denial());
             return new Reply.Document(
                     e.error().status(),
                     e.headers(),
@@ -383,9 +385,9 @@ public final class S3Dispatcher {
             return;
         }
         String bucket = call.resource().bucket();
-        if (call.authorizer().denies(bucket == null ? "*" : bucket, required)) {
-            throw S3Error.ACCESS_DENIED.failure();
-        }
+        call.authorizer()
+                .denialWithoutBucket(bucket == null ? "*" : bucket, required)
+                .ifPresent(Denial::reject);
     }
 
     private static Reply invoke(S3Call call, Operation operation, OperationHandler handler)

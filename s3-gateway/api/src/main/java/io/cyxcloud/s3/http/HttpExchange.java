@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class HttpExchange {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final int USER_AGENT_CHARS_MAX = 256;
+    private static final int DENIAL_CHARS_MAX = 1_024;
 
     /** RFC 9113's NO_ERROR: the response is complete and the rest of the request is not needed. */
     private static final long RESET_NO_ERROR = 0;
@@ -190,7 +191,9 @@ final class HttpExchange {
                         peer.address(),
                         peer.secure(),
                         userAgent(),
-                        context.signatureVersion()));
+                        context.signatureVersion(),
+                        context.user(),
+                        RequestTarget.truncate(context.denial(), DENIAL_CHARS_MAX)));
     }
 
     private String userAgent() {
@@ -301,6 +304,7 @@ final class HttpExchange {
         }
         S3Exception s3Error = known == null ? S3Error.INTERNAL_ERROR.failure() : known;
         error = s3Error.error();
+        context.setDenial(s3Error.denial());
         try {
             sendError(context.withDetails(s3Error));
         } catch (IllegalStateException e) {

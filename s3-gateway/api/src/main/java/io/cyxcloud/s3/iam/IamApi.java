@@ -167,6 +167,7 @@ public final class IamApi implements AccountService {
 
     private static Reply rejection(IamException rejected, RequestContext context) {
         IamError error = rejected.error();
+        context.setDenial(rejected.denial());
         String document =
                 XmlWriter.document("ErrorResponse", ERROR_NAMESPACE)
                         .open("Error")

@@ -70,9 +70,19 @@ record IamCall(
     }
 
     private IamException unauthorized(String action, String arn) {
-        return IamError.ACCESS_DENIED.failure(
+        String name = service + ":" + action;
+        String cause =
+                caller.policies()
+                        .explainDeny(name.toLowerCase(Locale.ROOT), arn, values)
+                        .orElse(
+                                action.equals("AssumeRole")
+                                        ? "The role does not exist, or its trust policy and the caller's policies do not allow it."
+                                        : "No policy allows it.");
+        return new IamException(
+                IamError.ACCESS_DENIED,
                 "User: %s is not authorized to perform: %s on resource: %s"
-                        .formatted(caller.arn(), service + ":" + action, arn));
+                        .formatted(caller.arn(), name, arn),
+                cause + " Needs " + name + " on " + arn);
     }
 
     private Verdict verdict(String action, String arn) {

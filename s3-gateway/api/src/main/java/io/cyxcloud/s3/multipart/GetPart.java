@@ -114,7 +114,12 @@ public final class GetPart implements OperationHandler {
         FoundVersion found = Parts.completed(call, bucket, upload);
         ObjectRow row = found.row();
         if (row == null) {
-            throw mayReadKey(call) ? Parts.noSuchUpload(upload) : S3Error.ACCESS_DENIED.failure();
+            throw mayReadKey(call)
+                    ? Parts.noSuchUpload(upload)
+                    : S3Error.ACCESS_DENIED
+                            .failure()
+                            .because(
+                                    "The upload does not exist, and the caller may not read its key.");
         }
         ObjectVersion object = row.version();
         VersionName version = found.versioned() ? row.name() : null;

@@ -117,6 +117,10 @@ public final class DeleteObjects implements OperationHandler {
         List<Outcome> outcomes = new ArrayList<>();
         for (int i = 0; i < objects.size(); i++) {
             outcomes.add(outcome(objects.get(i), commands.get(i).thenCompose(_ -> replies.next())));
+            S3Exception error = outcomes.getLast().error();
+            if (error != null) {
+                call.context().setDenial(error.denial());
+            }
         }
         return outcomes;
     }

@@ -17,6 +17,7 @@ import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
+import io.cyxcloud.s3.auth.Denial;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.io.IOException;
@@ -96,11 +97,10 @@ public interface ReadThrough {
      * answer can allow the request. An object there is private, so only a local copy has grants.
      */
     static FoundVersion find(S3Call call, AuthorizedBucket bucket, Source source, String key) {
-        if (bucket.awaitsLookup() && !bucket.mayAllowFound(null)) {
+        if (bucket.awaitsLookup() && bucket.denialOfFound(null).isPresent()) {
             ObjectRow local = call.backend().metadata().find(bucket.id(), key, null).row();
-            if (local == null || !bucket.mayAllowFound(local.version().attributes().acl())) {
-                throw S3Error.ACCESS_DENIED.failure();
-            }
+            bucket.denialOfFound(local == null ? null : local.version().attributes().acl())
+                    .ifPresent(Denial::reject);
         }
         return source.find(key);
     }

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.request;
 
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.Credential;
@@ -30,6 +31,7 @@ public final class RequestContext {
     private @Nullable Credential sender;
     private @Nullable Runnable end;
     private int signatureVersion;
+    private String denial = "";
 
     /** Creates the context of a request that needs no keep-alive bytes. */
     public RequestContext(String requestId) {
@@ -84,6 +86,25 @@ public final class RequestContext {
      */
     public @Nullable Credential sender() {
         return sender;
+    }
+
+    /**
+     * Records the cause of a denial for the access log. The first one that is not empty is kept.
+     */
+    public void setDenial(String cause) {
+        denial = denial.isEmpty() ? cause : denial;
+    }
+
+    public String denial() {
+        return denial;
+    }
+
+    /** Returns the sender's name, which is empty until the request is authenticated. */
+    public String user() {
+        if (sender != null) {
+            return sender.name();
+        }
+        return operation == null ? "" : RequestOrigin.ANONYMOUS;
     }
 
     /** Returns how often a permission was evaluated against policies. */

@@ -12,6 +12,7 @@ import io.cyxcloud.placement.api.query.ObjectReply;
 import io.cyxcloud.placement.api.query.StoredSize;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.s3.auth.AuthorizedBucket;
+import io.cyxcloud.s3.auth.Denial;
 import io.cyxcloud.s3.auth.RequestAuthorizer;
 import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.auth.core.Authentication;
@@ -37,6 +38,7 @@ import io.cyxcloud.s3.quota.QuotaEnforcer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +95,10 @@ public record S3Call(
     public Credential caller() {
         return switch (signature) {
             case Authentication.Signed signed -> signed.credential();
-            case Authentication.Anonymous _ -> throw S3Error.ACCESS_DENIED.failure();
+            case Authentication.Anonymous _ ->
+                    throw S3Error.ACCESS_DENIED
+                            .failure()
+                            .because("The operation needs a signed request.");
         };
     }
 
@@ -311,9 +316,15 @@ public record S3Call(
     public void requireDelegable(List<RequiredPermission> used) {
         for (RequiredPermission one : used) {
             if (!authorizer.mayDelegate(requireTarget().row(), List.of(one))) {
-                throw S3Error.ACCESS_DENIED.failure(
-                        "Access Denied. This configuration covers keys on which a policy denies you %s."
-                                .formatted(one.action().policyName()));
+                throw S3Error.ACCESS_DENIED
+                        .failure(
+                                "Access Denied. This configuration covers keys on which a policy denies you %s."
+                                        .formatted(one.action().policyName()))
+                        .because(
+                                authorizer
+                                        .denial(requireTarget().row(), List.of(one))
+                                        .map(Denial::cause)
+                                        .orElse("A policy denies the configured action."));
             }
         }
     }
@@ -331,9 +342,16 @@ public record S3Call(
                         : backend.metadata()
                                 .resolve(SnapshotAlias.parse(bucket).bucket())
                                 .orElse(null);
-        return row == null || authorizer.allows(row, List.of(RequiredPermission.forListing(key)))
-                ? missing
-                : S3Error.ACCESS_DENIED.failure();
+        return Optional.ofNullable(row)
+                .flatMap(found ->
+                        authorizer.denial(found, List.of(RequiredPermission.forListing(key))))
+                .map(denial ->
+                        S3Error.ACCESS_DENIED
+                                .failure()
+                                .because(
+                                        "The object does not exist, and the caller may not list the bucket. "
+                                                + denial.cause()))
+                .orElse(missing);
     }
 
     /** Returns the bucket's current row, bypassing the cache. */

@@ -142,6 +142,7 @@ public final class WebsiteHandler {
 
     private static Reply errorPage(WebsiteRequest request, Website website, S3Exception rejected)
             throws IOException {
+        request.context.setDenial(rejected.denial());
         String key = website.errorKey();
         try {
             return key == null

@@ -80,6 +80,8 @@ class AccessLogTest {
                 "127.0.0.1",
                 false,
                 "test",
-                4);
+                4,
+                "",
+                "");
     }
 }

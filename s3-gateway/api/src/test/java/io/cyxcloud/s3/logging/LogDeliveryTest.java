@@ -139,6 +139,8 @@ class LogDeliveryTest {
                 "10.0.0.1",
                 false,
                 "curl",
-                4);
+                4,
+                "",
+                "");
     }
 }

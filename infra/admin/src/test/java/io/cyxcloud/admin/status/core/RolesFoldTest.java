@@ -78,10 +78,15 @@ class RolesFoldTest {
 
     private static RoleReport ready(String process, String... roles) {
         return new RoleReport(
-                process, Stream.of(roles).map(role -> new RoleReadiness(role, "")).toList(), 0, 0);
+                process,
+                Stream.of(roles).map(role -> new RoleReadiness(role, "")).toList(),
+                0,
+                0,
+                null);
     }
 
     private static RoleReport unready(String process, String role) {
-        return new RoleReport(process, List.of(new RoleReadiness(role, "too few disks")), 0, 0);
+        return new RoleReport(
+                process, List.of(new RoleReadiness(role, "too few disks")), 0, 0, null);
     }
 }

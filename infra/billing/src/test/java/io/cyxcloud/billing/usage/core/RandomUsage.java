@@ -240,7 +240,9 @@ final class RandomUsage {
                         "",
                         false,
                         "",
-                        4));
+                        4,
+                        "",
+                        ""));
     }
 
     private void heartbeat() {

@@ -214,6 +214,7 @@ class UsageFoldTest {
 
     private static AccessRecord request() {
         return new AccessRecord(
-                "", 0, 1, "GET", "", "b", "", "", 200, "", false, 0, 10, "", "", "", false, "", 4);
+                "", 0, 1, "GET", "", "b", "", "", 200, "", false, 0, 10, "", "", "", false, "", 4,
+                "", "");
     }
 }

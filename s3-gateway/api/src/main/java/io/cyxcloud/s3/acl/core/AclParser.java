@@ -35,7 +35,7 @@ public final class AclParser {
         XmlElement named = policy.child("Owner");
         String id = named == null ? null : named.childText("ID");
         if (id != null && !id.equals(owner)) {
-            throw S3Error.ACCESS_DENIED.failure();
+            throw S3Error.ACCESS_DENIED.failure().because("The ACL names another owner.");
         }
         return AclHeaders.acl(owner, grants(list, owner));
     }

@@ -74,7 +74,7 @@ public final class SigV4 {
         String authorization = authorization(head);
         boolean presigned = head.query().has("X-Amz-Algorithm");
         if (authorization == null && !presigned) {
-            throw S3Error.ACCESS_DENIED.failure();
+            throw S3Error.ACCESS_DENIED.failure().because("The request is not signed.");
         }
         if (authorization != null && presigned) {
             throw severalMechanisms();

@@ -3,6 +3,7 @@ package io.cyxcloud.s3.policy.core;
 import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,24 @@ public record BucketAccess(
 
         public boolean allows() {
             return allows;
+        }
+
+        /** Returns the reason as a sentence. */
+        public String text() {
+            return switch (this) {
+                case IDENTITY_DENIES -> "A policy of the user or its groups denies it.";
+                case POLICY_DENIES -> "The bucket policy denies it.";
+                case ROOT, OWNER -> "The user owns the account.";
+                case OWN_LISTING -> "Every user may list the buckets that it can use.";
+                case IDENTITY_ALLOWS -> "A policy of the user or its groups allows it.";
+                case POLICY_ALLOWS -> "The bucket policy allows it.";
+                case ACL_GRANTS -> "The bucket's ACL grants it.";
+                case OTHER_ACCOUNT ->
+                        "The bucket belongs to another account, and the user's Allow does not name it literally.";
+                case POLICY_CANNOT_GRANT ->
+                        "The bucket policy cannot grant it: the action needs an identity policy, the object has another owner, or public access is restricted.";
+                case NO_ALLOW -> "No policy allows it.";
+            };
         }
 
         /** Returns whether a statement denies the request explicitly. */
@@ -117,25 +136,46 @@ public record BucketAccess(
     }
 
     /**
-     * Returns whether a request is allowed on an object or upload that has been looked up. Neither
-     * bucket ownership nor the bucket policy grants access to an object that has a different owner.
+     * Decides a request on an object or upload that has been looked up. Neither bucket ownership
+     * nor the bucket policy grants access to an object that has a different owner.
      *
      * @param objectAcl the object's ACL, or null if it has none
      * @param historical whether this is a past state of the object, whose ACL may contain revoked
      *     grants
      */
-    public boolean allowsAfterLookup(
+    public Reason decideAfterLookup(
             boolean inAccount, PolicyRequest request, @Nullable Acl objectAcl, boolean historical) {
         Action action = request.action();
         if (!BucketAcls.dependsOnObjectAcl(action)) {
-            return decide(inAccount, request).allows(); // evaluate again with the object's tags
+            return decide(inAccount, request); // evaluate again with the object's tags
         }
         Predicate<Boolean> aclGrants =
                 actsForAccount ->
                         !historical
                                 && acls.grantsAfterLookup(
                                         request.requester(), actsForAccount, action, objectAcl);
-        return decide(inAccount, request, acls.ownerOf(objectAcl), aclGrants).allows();
+        return decide(inAccount, request, acls.ownerOf(objectAcl), aclGrants);
+    }
+
+    /** Tells an administrator why these rules denied a request. The requester must not learn it. */
+    public String explain(Reason reason, PolicyRequest request) {
+        IdentityPolicies own = request.requester().policies();
+        Optional<String> statement =
+                reason == Reason.POLICY_DENIES && policy != null
+                        ? policy.explainDeny(request)
+                        : own.explainDeny(request, forkSources);
+        String inherited =
+                forkSources.isEmpty() || own.evaluate(request) == own.evaluate(request, forkSources)
+                        ? ""
+                        : " It is withheld in a source of this fork: "
+                                + String.join(", ", forkSources)
+                                + ".";
+        return statement.orElse(reason.text())
+                + inherited
+                + " Needs "
+                + request.action().policyName()
+                + " on "
+                + request.resource();
     }
 
     /**

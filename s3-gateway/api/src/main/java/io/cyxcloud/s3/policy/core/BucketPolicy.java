@@ -2,7 +2,9 @@ package io.cyxcloud.s3.policy.core;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A parsed bucket policy. An explicit deny overrides any allow.
@@ -49,19 +51,24 @@ public record BucketPolicy(List<Statement> statements, Set<String> indexKeys) {
 
     /** Evaluates a request, for which a member may have the rights of its account. */
     Verdict evaluate(PolicyRequest request, boolean actsForAccount) {
+        return Statement.evaluate(statements, appliesTo(request, actsForAccount));
+    }
+
+    /** Names the statement that denies a request. */
+    Optional<String> explainDeny(PolicyRequest request) {
+        return Statement.explainDeny(statements, appliesTo(request, false));
+    }
+
+    private Predicate<Statement> appliesTo(PolicyRequest request, boolean actsForAccount) {
         Requester requester = request.requester();
         boolean heldName =
                 requester.isMember()
                         && indexKeys.contains(
                                 Sharing.memberKey(Objects.requireNonNull(requester.ownerId())));
-        return Statement.evaluate(
-                statements,
-                statement ->
-                        statement.concerns(requester, actsForAccount, heldName)
-                                && statement.covers(
-                                        request.action().text(),
-                                        request.resource(),
-                                        request.values()));
+        return statement ->
+                statement.concerns(requester, actsForAccount, heldName)
+                        && statement.covers(
+                                request.action().text(), request.resource(), request.values());
     }
 
     /** Returns whether any statement grants public access. */

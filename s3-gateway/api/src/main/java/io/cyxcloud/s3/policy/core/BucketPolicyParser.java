@@ -41,8 +41,10 @@ final class BucketPolicyParser {
         }
         BucketPolicyParser parser = new BucketPolicyParser(bucket);
         return new BucketPolicy(
-                PolicyJson.statements(
-                        new String(document, StandardCharsets.UTF_8), parser::statement),
+                Statement.named(
+                        "the bucket policy",
+                        PolicyJson.statements(
+                                new String(document, StandardCharsets.UTF_8), parser::statement)),
                 Set.of());
     }
 

@@ -4,6 +4,7 @@ import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -31,7 +32,10 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
      * @param document the session policy, as returned by {@link #check}
      */
     public IdentityPolicies withSessionPolicy(String document) {
-        return restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+        return restrictedBy(
+                List.of(
+                        Statement.named(
+                                "the session policy", IdentityPolicyParser.parse(document))));
     }
 
     /** Returns these policies with further restrictions. */
@@ -90,11 +94,16 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
         if (forkSources.isEmpty()) {
             return evaluate(request);
         }
+        return evaluate(appliesTo(request, forkSources));
+    }
+
+    private static BiPredicate<List<Statement>, Statement> appliesTo(
+            PolicyRequest request, List<String> forkSources) {
         String action = request.action().text();
-        return evaluate((policy, one) ->
+        return (policy, one) ->
                 forkSources.stream().anyMatch(source -> withholdsIn(source, policy, one, request))
                         ? !one.allow()
-                        : one.covers(action, request.resource(), request.values()));
+                        : one.covers(action, request.resource(), request.values());
     }
 
     /**
@@ -115,6 +124,30 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
             }
         }
         return Statement.evaluate(statements, one -> applies.test(statements, one));
+    }
+
+    /** Names the statement or restriction that denies an action, which is in lower case. */
+    public Optional<String> explainDeny(String action, String resource, ConditionValues values) {
+        return explainDeny((_, one) -> one.covers(action, resource, values));
+    }
+
+    Optional<String> explainDeny(PolicyRequest request, List<String> forkSources) {
+        return explainDeny(appliesTo(request, forkSources));
+    }
+
+    private Optional<String> explainDeny(BiPredicate<List<Statement>, Statement> applies) {
+        for (List<Statement> restriction : restrictions) {
+            Predicate<Statement> test = one -> applies.test(restriction, one);
+            if (Statement.evaluate(restriction, test) != Verdict.ALLOWED) {
+                var source =
+                        restriction.isEmpty()
+                                ? Statement.Source.UNKNOWN
+                                : restriction.getFirst().source();
+                return Statement.explainDeny(restriction, test)
+                        .or(() -> Optional.of("Nothing in " + source.policy() + " allows it."));
+            }
+        }
+        return Statement.explainDeny(statements, one -> applies.test(statements, one));
     }
 
     private static boolean withholdsIn(

@@ -35,12 +35,19 @@ public final class IdentityPolicyStore {
             IdentityPolicyParser.parse(
                     "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
 
+    /** A document and the parts of its name, which are joined only when it is parsed. */
+    private record Named(String kind, String name, String group, String document) {
+        String title() {
+            return kind + name + (group.isEmpty() ? "" : " of group " + group);
+        }
+    }
+
     private final Map<Entity, EntityRow> rows = new ConcurrentHashMap<>();
     private final Map<Entity, Long> changedMs = new ConcurrentHashMap<>();
-    private final LoadingCache<String, List<Statement>> parsed =
+    private final LoadingCache<Named, List<Statement>> parsed =
             Caffeine.newBuilder()
                     .maximumWeight(CACHE_CHARS_MAX)
-                    .weigher((String document, List<Statement> _) -> document.length())
+                    .weigher((Named policy, List<Statement> _) -> policy.document().length())
                     .executor(Runnable::run)
                     .build(IdentityPolicyStore::parseOrDenyAll);
 
@@ -110,34 +117,46 @@ public final class IdentityPolicyStore {
 
     /** Returns the combination of managed or built-in policies. An unknown name grants nothing. */
     public IdentityPolicies ofPolicies(List<String> names) {
-        return combine(List.of(), names);
+        return combine(new ArrayList<>(), names);
     }
 
     /** Returns the restrictions of an access key, which also bind its sessions. */
     public List<List<Statement>> ofKey(KeyLimits limits) {
-        return KeyRestrictions.of(limits, parsed::get);
+        return KeyRestrictions.of(
+                limits,
+                document -> parsed.get(new Named("the access key's policy", "", "", document)));
     }
 
     /** Collects an entity's inline, attached and group policies. */
     private IdentityPolicies of(EntityRow entity) {
-        List<InlinePolicy> inline = new ArrayList<>(entity.inline());
+        List<Statement> inline = new ArrayList<>();
+        addInline(entity, "", inline);
         List<String> attached = new ArrayList<>(entity.attached());
         for (String name : entity.groups()) {
             EntityRow group = rows.get(Entity.group(name));
             if (group != null) {
-                inline.addAll(group.inline());
+                addInline(group, name, inline);
                 attached.addAll(group.attached());
             }
         }
         return combine(inline, attached);
     }
 
-    private IdentityPolicies combine(List<InlinePolicy> inline, List<String> attached) {
-        List<Statement> statements = new ArrayList<>();
-        inline.forEach(policy -> statements.addAll(parsed.get(policy.document())));
-        attached.stream()
-                .flatMap(name -> policy(name).stream())
-                .forEach(policy -> statements.addAll(parsed.get(policy.document())));
+    private void addInline(EntityRow entity, String group, List<Statement> statements) {
+        for (InlinePolicy policy : entity.inline()) {
+            statements.addAll(
+                    parsed.get(
+                            new Named("inline policy ", policy.name(), group, policy.document())));
+        }
+    }
+
+    /** Adds the attached policies to {@code statements}. */
+    private IdentityPolicies combine(List<Statement> statements, List<String> attached) {
+        for (String name : attached) {
+            policy(name)
+                    .map(row -> parsed.get(new Named("policy ", name, "", row.document())))
+                    .ifPresent(statements::addAll);
+        }
         return new IdentityPolicies(statements, List.of());
     }
 
@@ -145,11 +164,11 @@ public final class IdentityPolicyStore {
         return Optional.ofNullable(rows.get(Entity.policy(name))).or(() -> builtIn.get(name));
     }
 
-    private static List<Statement> parseOrDenyAll(String document) {
+    private static List<Statement> parseOrDenyAll(Named policy) {
         try {
-            return IdentityPolicyParser.parse(document);
+            return Statement.named(policy.title(), IdentityPolicyParser.parse(policy.document()));
         } catch (S3Exception e) {
-            return DENY_ALL;
+            return Statement.named(policy.title() + ", which cannot be parsed,", DENY_ALL);
         }
     }
 }

@@ -46,12 +46,14 @@ final class KeyRestrictions {
     }
 
     private static List<Statement> allExcept(String actions) {
-        return IdentityPolicyParser.parse(
-                """
-                {"Statement": [
-                  {"Effect": "Allow", "Action": ["*", "admin:*", "cyx:*"], "Resource": "*"},
-                  {"Effect": "Deny", "Action": [%s], "Resource": "*"}]}
-                """
-                        .formatted(actions));
+        return Statement.named(
+                "the built-in policy for limited access keys",
+                IdentityPolicyParser.parse(
+                        """
+                        {"Statement": [
+                          {"Effect": "Allow", "Action": ["*", "admin:*", "cyx:*"], "Resource": "*"},
+                          {"Effect": "Deny", "Action": [%s], "Resource": "*"}]}
+                        """
+                                .formatted(actions)));
     }
 }

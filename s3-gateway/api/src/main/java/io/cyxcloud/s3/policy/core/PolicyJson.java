@@ -52,7 +52,9 @@ final class PolicyJson {
                         : Template::plain;
         List<Statement> parsed = new ArrayList<>();
         for (JsonNode node : statements.isArray() ? statements : List.of(statements)) {
-            parsed.add(statement.parse(node, templates));
+            var source =
+                    new Statement.Source("a policy", parsed.size() + 1, node.path("Sid").asText());
+            parsed.add(statement.parse(node, templates).at(source));
         }
         if (parsed.isEmpty()) {
             throw malformed("Could not parse the policy: Statement is empty!");

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.policy.core;
 
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -10,6 +11,7 @@ import java.util.function.Predicate;
  *
  * @param inverted which elements are in their negated form
  * @param actions patterns in lower case
+ * @param source where the statement is written
  */
 public record Statement(
         boolean allow,
@@ -17,7 +19,27 @@ public record Statement(
         List<Glob> actions,
         List<Template> resources,
         List<Condition> conditions,
-        Inverted inverted) {
+        Inverted inverted,
+        Source source) {
+    /**
+     * Identifies a statement for administrators.
+     *
+     * @param policy such as "the bucket policy"
+     * @param number the position in the document, from 1
+     */
+    record Source(String policy, int number, String sid) {
+        static final Source UNKNOWN = new Source("a policy", 0, "");
+
+        String denies() {
+            return "Statement "
+                    + number
+                    + (sid.isEmpty() ? "" : " (" + sid + ")")
+                    + " of "
+                    + policy
+                    + " denies it.";
+        }
+    }
+
     /** NotPrincipal, NotAction and NotResource. */
     record Inverted(boolean principal, boolean action, boolean resource) {}
 
@@ -25,6 +47,35 @@ public record Statement(
         actions = List.copyOf(actions);
         resources = List.copyOf(resources);
         conditions = List.copyOf(conditions);
+    }
+
+    Statement(
+            boolean allow,
+            Principals principals,
+            List<Glob> actions,
+            List<Template> resources,
+            List<Condition> conditions,
+            Inverted inverted) {
+        this(allow, principals, actions, resources, conditions, inverted, Source.UNKNOWN);
+    }
+
+    Statement at(Source place) {
+        return new Statement(allow, principals, actions, resources, conditions, inverted, place);
+    }
+
+    /** Returns the statements of a document with the name of its policy. */
+    static List<Statement> named(String policy, List<Statement> statements) {
+        return statements.stream()
+                .map(one -> one.at(new Source(policy, one.source.number, one.source.sid)))
+                .toList();
+    }
+
+    /** Names the first applicable Deny. */
+    static Optional<String> explainDeny(List<Statement> statements, Predicate<Statement> applies) {
+        return statements.stream()
+                .filter(one -> !one.allow && applies.test(one))
+                .findFirst()
+                .map(one -> one.source.denies());
     }
 
     /** Evaluates the applicable statements. An explicit deny overrides any allow. */
@@ -125,7 +176,7 @@ public record Statement(
 
     private Statement withResources(Predicate<Template> selected) {
         List<Template> some = resources.stream().filter(selected).toList();
-        return new Statement(allow, principals, actions, some, conditions, inverted);
+        return new Statement(allow, principals, actions, some, conditions, inverted, source);
     }
 
     /** Returns whether the statement grants public access. */

@@ -120,7 +120,10 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     }
 
     private static S3Exception accessDenied(String reason) {
-        return S3Error.ACCESS_DENIED.failure("Invalid according to Policy: " + reason);
+        // The details can quote a token or user metadata, which must not be logged.
+        return S3Error.ACCESS_DENIED
+                .failure("Invalid according to Policy: " + reason)
+                .because("The form violates its POST policy: " + reason.split(":", 2)[0]);
     }
 
     private static S3Exception invalid(String reason) {

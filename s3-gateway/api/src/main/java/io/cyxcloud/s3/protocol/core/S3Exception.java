@@ -13,20 +13,23 @@ public final class S3Exception extends RuntimeException {
     private final S3Error error;
     private final transient Map<String, String> details;
     private final transient Map<String, String> headers;
+    private final String denial;
 
     public S3Exception(S3Error error, String message) {
-        this(error, message, Map.of(), Map.of());
+        this(error, message, Map.of(), Map.of(), message);
     }
 
     private S3Exception(
             S3Error error,
             String message,
             Map<String, String> details,
-            Map<String, String> headers) {
+            Map<String, String> headers,
+            String denial) {
         super(message, null, false, false);
         this.error = error;
         this.details = details;
         this.headers = headers;
+        this.denial = denial;
     }
 
     /**
@@ -36,7 +39,7 @@ public final class S3Exception extends RuntimeException {
     public S3Exception with(String element, String value) {
         Map<String, String> more = new LinkedHashMap<>(details);
         more.put(element, value);
-        return new S3Exception(error, text(), more, headers);
+        return new S3Exception(error, text(), more, headers, denial);
     }
 
     public S3Exception with(String element, long value) {
@@ -52,7 +55,17 @@ public final class S3Exception extends RuntimeException {
     public S3Exception withHeaders(Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.putAll(more);
-        return new S3Exception(error, text(), details, all);
+        return new S3Exception(error, text(), details, all, denial);
+    }
+
+    /** Returns a copy with the cause of a denial, which is logged but never sent to the client. */
+    public S3Exception because(String cause) {
+        return new S3Exception(error, text(), details, headers, cause);
+    }
+
+    /** Returns why the request was denied, for administrators. Empty for other errors. */
+    public String denial() {
+        return error.status() == 403 ? denial : "";
     }
 
     public S3Error error() {

@@ -48,7 +48,9 @@ class BucketLogTest {
                     "10.0.0.1",
                     false,
                     "curl",
-                    4);
+                    4,
+                    "",
+                    "");
 
     private static @Nullable LoggingTarget parse(String enabled) {
         String document = "<BucketLoggingStatus>" + enabled + "</BucketLoggingStatus>";

@@ -135,7 +135,8 @@ class BucketAccessTest {
         boolean inAccount = id(owner).equals(request.requester().account());
         assertThat(
                         new BucketAccess(null, false, acls, List.of())
-                                .allowsAfterLookup(inAccount, request, acl, false))
+                                .decideAfterLookup(inAccount, request, acl, false)
+                                .allows())
                 .isEqualTo(allowed);
     }
 

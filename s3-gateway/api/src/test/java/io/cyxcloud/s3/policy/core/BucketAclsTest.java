@@ -51,7 +51,8 @@ class BucketAclsTest {
     private static boolean isAllowedOnObject(
             BucketAccess access, Requester requester, Action action, @Nullable Acl list) {
         boolean owner = ALICE.equals(requester.ownerId());
-        return access.allowsAfterLookup(owner, request(requester, action, true), list, false);
+        return access.decideAfterLookup(owner, request(requester, action, true), list, false)
+                .allows();
     }
 
     @Test
@@ -131,7 +132,7 @@ class BucketAclsTest {
         assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT, readable)).isTrue();
         assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT_ACL, readable)).isFalse();
         PolicyRequest read = request(alice, Action.GET_OBJECT, true);
-        assertThat(access.allowsAfterLookup(true, read, readable, true)).isFalse();
+        assertThat(access.decideAfterLookup(true, read, readable, true).allows()).isFalse();
 
         BucketAccess enforced = bucket(Ownership.BUCKET_OWNER_ENFORCED, Acl.ofOwner(ALICE), false);
         assertThat(isAllowedOnObject(enforced, alice, Action.GET_OBJECT, bobs)).isTrue();

@@ -208,6 +208,24 @@ class IdentityPoliciesTest {
     }
 
     @Test
+    void namesThePolicyThatDenies() {
+        String deny = document("Deny", "s3:*", "*");
+        write(Entity.policy("closed"), deny, List.of(), List.of(), List.of());
+        write(Entity.group("staff"), "", List.of(deny), List.of(), List.of());
+        write(Entity.user("bob"), "", List.of(), List.of(), List.of("staff"));
+        PolicyRequest get = request(Action.GET_OBJECT, "b/k");
+        assertThat(store.ofUser("bob").explainDeny(get, List.of()))
+                .contains("Statement 1 of inline policy p of group staff denies it.");
+        assertThat(store.ofPolicies(List.of("closed")).explainDeny(get, List.of()))
+                .contains("Statement 1 of policy closed denies it.");
+        assertThat(
+                        IdentityPolicies.NONE
+                                .withSessionPolicy(document("Allow", "s3:Put*", "*"))
+                                .explainDeny(get, List.of()))
+                .contains("Nothing in the session policy allows it.");
+    }
+
+    @Test
     void substitutesUserVariables() {
         setBobPolicies(
                 document("Allow", "s3:*", "arn:aws:s3:::homes/${aws:username}/${aws:userid}/*"));

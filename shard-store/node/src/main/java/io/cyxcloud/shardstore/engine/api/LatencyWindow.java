@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.engine.api;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
@@ -16,10 +17,11 @@ public final class LatencyWindow {
 
     private static final int STEPS = 4;
     private static final int POWERS = 30;
+    public static final int BUCKET_COUNT = STEPS * POWERS;
     private static final double P99 = 0.99;
     private static final int NANOS_PER_MICRO = 1000;
 
-    private final AtomicLongArray counts = new AtomicLongArray(STEPS * POWERS);
+    private final AtomicLongArray counts = new AtomicLongArray(BUCKET_COUNT);
 
     public void record(long nanos) {
         counts.incrementAndGet(bucket(Math.max(1, nanos / NANOS_PER_MICRO)));
@@ -34,21 +36,28 @@ public final class LatencyWindow {
 
     /** Returns the current window and starts a new one. */
     public Snapshot take() {
-        long[] taken = new long[counts.length()];
-        long total = 0;
-        for (int i = 0; i < taken.length; i++) {
-            taken[i] = counts.getAndSet(i, 0);
-            total += taken[i];
-        }
-        long rank = (long) Math.ceil(total * P99);
+        long[] taken = takeCounts();
+        return new Snapshot(Arrays.stream(taken).sum(), quantileUs(taken, P99));
+    }
+
+    /** Returns the count of each bucket and starts a new window. Counts of windows can be added. */
+    public long[] takeCounts() {
+        long[] taken = new long[BUCKET_COUNT];
+        Arrays.setAll(taken, i -> counts.getAndSet(i, 0));
+        return taken;
+    }
+
+    /** Returns a quantile of {@link #takeCounts} in microseconds, or 0 without samples. */
+    public static long quantileUs(long[] counts, double quantile) {
+        long rank = (long) Math.ceil(Arrays.stream(counts).sum() * quantile);
         long seen = 0;
-        for (int i = 0; i < taken.length; i++) {
-            seen += taken[i];
+        for (int i = 0; i < counts.length; i++) {
+            seen += counts[i];
             if (rank > 0 && seen >= rank) {
-                return new Snapshot(total, upperUs(i));
+                return upperUs(i);
             }
         }
-        return new Snapshot(0, 0);
+        return 0;
     }
 
     private int bucket(long us) {
