@@ -63,7 +63,7 @@ class GuardsIT {
      * continue work whose start has a row, or end a snapshot, which has a lock of its own.
      */
     private static final String FOR_OPERATORS =
-            "searchEvents followEvents resyncReplication detachMigration deleteSnapshot";
+            "searchEvents followEvents traceRequests resyncReplication detachMigration deleteSnapshot";
 
     @Test
     void everyOperationAndEveryEndpointForABucketHasARow() {
