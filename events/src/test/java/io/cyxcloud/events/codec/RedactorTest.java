@@ -118,7 +118,9 @@ class RedactorTest {
                 "ip",
                 true,
                 "ua",
-                4);
+                4,
+                "",
+                "");
     }
 
     private static <T> void check(Topic<T> topic, RandomRecords any)

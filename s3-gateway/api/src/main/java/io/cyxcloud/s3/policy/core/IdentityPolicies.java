@@ -4,6 +4,7 @@ import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,7 +39,7 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     public IdentityPolicies withSessionPolicy(String document) {
         return document.isEmpty()
                 ? this
-                : restrictedBy(List.of(IdentityPolicyParser.parse(document)));
+                : restrictedBy(List.of(Statement.named("the session policy", IdentityPolicyParser.parse(document))));
     }
 
     /** Returns these policies without any IAM, STS or admin action. */
@@ -114,11 +115,16 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
         if (forkSources.isEmpty()) {
             return evaluate(request);
         }
+        return evaluate(appliesTo(request, forkSources));
+    }
+
+    private static BiPredicate<List<Statement>, Statement> appliesTo(
+            PolicyRequest request, List<String> forkSources) {
         String action = request.action().text();
-        return evaluate((policy, one) ->
+        return (policy, one) ->
                 forkSources.stream().anyMatch(source -> withholdsIn(source, policy, one, request))
                         ? !one.allow()
-                        : one.covers(action, request.resource(), request.values()));
+                        : one.covers(action, request.resource(), request.values());
     }
 
     /**
@@ -139,6 +145,30 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
             }
         }
         return Statement.evaluate(statements, one -> applies.test(statements, one));
+    }
+
+    /** Names the statement or restriction that denies an action, which is in lower case. */
+    public Optional<String> explainDeny(String action, String resource, ConditionValues values) {
+        return explainDeny((_, one) -> one.covers(action, resource, values));
+    }
+
+    Optional<String> explainDeny(PolicyRequest request, List<String> forkSources) {
+        return explainDeny(appliesTo(request, forkSources));
+    }
+
+    private Optional<String> explainDeny(BiPredicate<List<Statement>, Statement> applies) {
+        for (List<Statement> restriction : restrictions) {
+            Predicate<Statement> test = one -> applies.test(restriction, one);
+            if (Statement.evaluate(restriction, test) != Verdict.ALLOWED) {
+                var source =
+                        restriction.isEmpty()
+                                ? Statement.Source.UNKNOWN
+                                : restriction.getFirst().source();
+                return Statement.explainDeny(restriction, test)
+                        .or(() -> Optional.of("Nothing in " + source.policy() + " allows it."));
+            }
+        }
+        return Statement.explainDeny(statements, one -> applies.test(statements, one));
     }
 
     private static boolean withholdsIn(
