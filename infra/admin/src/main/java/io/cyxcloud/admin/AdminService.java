@@ -13,6 +13,7 @@ import io.cyxcloud.admin.cluster.ClusterRoutes;
 import io.cyxcloud.admin.events.EventRoutes;
 import io.cyxcloud.admin.history.HistoryRoutes;
 import io.cyxcloud.admin.identity.IdentityRoutes;
+import io.cyxcloud.admin.identity.PermissionRoutes;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.admin.keys.KeyRoutes;
 import io.cyxcloud.admin.migration.MigrationRoutes;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -75,7 +77,9 @@ public final class AdminService {
                         JobRoutes.of(cluster))
                 .flatMap(List::stream)
                 .<Route<?, ?>>map(route -> BucketRoutes.limitedToAccount(cluster, route))
-                .toList();
+                .collect(
+                        Collectors.collectingAndThen(
+                                Collectors.toList(), all -> PermissionRoutes.addTo(cluster, all)));
     }
 
     /**

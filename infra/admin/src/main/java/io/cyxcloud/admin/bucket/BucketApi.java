@@ -2,6 +2,7 @@ package io.cyxcloud.admin.bucket;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.s3.policy.core.BucketAccess.Exposure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ public final class BucketApi {
             long sizeBytes,
             long objects,
             long quotaBytes,
-            long quotaObjects) {}
+            long quotaObjects,
+            Exposure exposure) {}
 
     public record UsageList(List<Usage> buckets) {}
 
@@ -36,7 +38,7 @@ public final class BucketApi {
                             "admin:GetBucketUsage",
                             UsageRequest.class,
                             UsageList.class,
-                            "Return the owner, size and quota of up to 100 buckets. Omits those that the caller may not list, unless the action is allowed on them.")
+                            "Return the owner, size, quota and public exposure of up to 100 buckets. Omits those that the caller may not list, unless the action is allowed on them.")
                     .with(Endpoint.Access.OWN);
     public static final Endpoint<QuotaRequest, Usage> SET_QUOTA =
             Endpoint.post(

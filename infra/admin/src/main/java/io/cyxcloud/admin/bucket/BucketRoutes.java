@@ -40,7 +40,7 @@ public final class BucketRoutes {
                 new Route<>(
                         BucketApi.SET_QUOTA,
                         request -> PolicyRequest.arn(request.bucket()),
-                        (_, request) -> setQuota(cluster, request)),
+                        (caller, request) -> setQuota(cluster, caller, request)),
                 new Route<>(
                         BucketApi.LAYOUT,
                         request -> objectArn(request.bucket(), request.key()),
@@ -134,7 +134,7 @@ public final class BucketRoutes {
         for (String name : names) {
             BucketRow row = cluster.metadata().bucket(name).orElse(null);
             if (row != null && maySeeUsage(cluster, caller, row)) {
-                found.add(usage(cluster, row));
+                found.add(usage(cluster, caller, row));
             }
         }
         return new BucketApi.UsageList(found);
@@ -149,7 +149,7 @@ public final class BucketRoutes {
                         && S3Permissions.of(cluster, caller, row).mayList(""));
     }
 
-    private static BucketApi.Usage usage(AdminCluster cluster, BucketRow row)
+    private static BucketApi.Usage usage(AdminCluster cluster, Caller caller, BucketRow row)
             throws IOException, InterruptedException {
         Quota quota = QuotaDocument.read(cluster.metadata(), row.name());
         StoredSize size = cluster.metadata().size(List.of(row.bucket()));
@@ -171,10 +171,12 @@ public final class BucketRoutes {
                 size.sizeBytes(),
                 size.objectCount(),
                 quota.sizeBytesMax(),
-                quota.objectCountMax());
+                quota.objectCountMax(),
+                S3Permissions.of(cluster, caller, row).exposure());
     }
 
-    private static BucketApi.Usage setQuota(AdminCluster cluster, BucketApi.QuotaRequest request)
+    private static BucketApi.Usage setQuota(
+            AdminCluster cluster, Caller caller, BucketApi.QuotaRequest request)
             throws IOException, InterruptedException {
         Metadata metadata = cluster.metadata();
         BucketRow row = require(metadata, request.bucket());
@@ -191,7 +193,7 @@ public final class BucketRoutes {
                     BucketSetting.QUOTA,
                     quota.equals(Quota.NONE) ? null : QuotaDocument.of(quota));
         }
-        return usage(cluster, row);
+        return usage(cluster, caller, row);
     }
 
     private static JsonNode layout(Metadata metadata, BucketApi.LayoutRequest request) {

@@ -22,6 +22,7 @@ import io.cyxcloud.s3.auth.core.PayloadMode;
 import io.cyxcloud.s3.auth.core.SigningMethod;
 import io.cyxcloud.s3.encryption.BodyEncryption;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.BucketAccess.Exposure;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.Headers;
@@ -179,6 +180,33 @@ public final class S3Permissions {
     /** Returns whether an action is allowed. The key is null for an action on the bucket. */
     public boolean allows(Action action, @Nullable String key) {
         return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
+    }
+
+    /** Like {@link RequestAuthorizer#offers}. For a listing, the key is the prefix. */
+    public boolean offers(Action action, String key) {
+        return authorizer.offers(
+                bucket,
+                action.onObject()
+                        ? RequiredPermission.onObject(action, key, null)
+                        : RequiredPermission.forListing(action, key.replaceFirst("\\*\\z", "")));
+    }
+
+    /** Returns whether a bucket action is possible under some name that is not taken. */
+    public boolean offersInNewBucket(Action action) {
+        return !action.onObject()
+                && authorizer
+                        .bucketNames(action)
+                        .anyMatch(name -> name.contains("*") || metadata.bucket(name).isEmpty());
+    }
+
+    /** Returns UNKNOWN if the policy's status is denied to the caller, or the policy is invalid. */
+    public Exposure exposure() {
+        var status = new RequiredPermission(Action.GET_BUCKET_POLICY_STATUS, null, null, false);
+        try {
+            return isDenied(List.of(status)) ? Exposure.UNKNOWN : authorizer.exposure(bucket);
+        } catch (S3Exception e) {
+            return Exposure.UNKNOWN;
+        }
     }
 
     /** Returns whether a Deny of the caller or of the bucket applies to any permission. */

@@ -21,6 +21,7 @@ final class SessionRoutes {
             String arn,
             boolean root,
             boolean temporary,
+            boolean readsHistory,
             long expiresMs,
             String csrfToken,
             List<String> allowed) {}
@@ -67,6 +68,8 @@ final class SessionRoutes {
                 caller.credential().arn(),
                 caller.credential().root(),
                 login.sessionToken() != null,
+                !caller.credential().requester().isMember()
+                        || caller.credential().policies().mayAllow("cyx:listbucketasof"),
                 login.expiresMs(),
                 login.csrfToken(),
                 admin.endpoints().stream()

@@ -10,6 +10,7 @@ import io.cyxcloud.s3.policy.core.BucketAcls;
 import io.cyxcloud.s3.policy.core.BucketPolicy.Verdict;
 import io.cyxcloud.s3.policy.core.GlobalConditionValues;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
+import io.cyxcloud.s3.policy.core.PossibleRequests;
 import io.cyxcloud.s3.policy.core.Requester;
 import io.cyxcloud.s3.policy.core.Sharing;
 import io.cyxcloud.s3.protocol.core.Peer;
@@ -18,6 +19,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,6 +190,26 @@ public record RequestAuthorizer(
                                 request(bucket.name(), bucket, requester, permission),
                                 access(bucket, requester).forkSources())
                 == Verdict.DENIED;
+    }
+
+    /** Returns whether {@link PossibleRequests#mayAllow} holds. This authorizes nothing. */
+    public boolean offers(BucketRow bucket, RequiredPermission permission) {
+        Requester requester = requester();
+        return PossibleRequests.mayAllow(
+                access(bucket, requester),
+                bucket.owner().equals(requester.account()),
+                request(bucket.name(), bucket, requester, permission));
+    }
+
+    /** Returns the sender's {@link PossibleRequests#bucketNames}. */
+    public Stream<String> bucketNames(Action action) {
+        var permission = new RequiredPermission(action, null, null, false);
+        return PossibleRequests.bucketNames(request("*", null, requester(), permission));
+    }
+
+    /** Returns whether the bucket is open to everyone. */
+    public BucketAccess.Exposure exposure(BucketRow bucket) {
+        return policies.of(bucket).exposure();
     }
 
     /** Returns the bucket's ACL settings. */

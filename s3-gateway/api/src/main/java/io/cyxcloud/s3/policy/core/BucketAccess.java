@@ -66,6 +66,31 @@ public record BucketAccess(
         }
     }
 
+    /** Whether a bucket is open to everyone. */
+    public enum Exposure {
+        PRIVATE,
+        /** It depends on the ACL of each object, or on the network that a request comes from. */
+        CONDITIONAL,
+        PUBLIC,
+        UNKNOWN
+    }
+
+    /**
+     * Considers the grants that the public access block leaves in effect. As in AWS, no Deny
+     * counts.
+     */
+    public Exposure exposure() {
+        List<Statement> grants =
+                policy != null && mayGrant(false) ? policy.statements() : List.of();
+        if (acls.isPublic() || grants.stream().anyMatch(Statement::isPublic)) {
+            return Exposure.PUBLIC;
+        }
+        return (acls.ownership().aclsEnabled() && !acls.publicIgnored())
+                        || grants.stream().anyMatch(Statement::isPublicInNetwork)
+                ? Exposure.CONDITIONAL
+                : Exposure.PRIVATE;
+    }
+
     /** Returns the rules of a bucket without a policy and without ACLs. */
     public static BucketAccess none(String owner) {
         return new BucketAccess(null, false, BucketAcls.none(owner), List.of());

@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +171,7 @@ public final class Sharing {
      */
     public static boolean mayUse(
             BucketAccess access, String bucket, Requester requester, ConditionValues values) {
-        ConditionValues any = new AnyRequest(values);
+        ConditionValues any = new AnyRequest(values, false);
         String arn = PolicyRequest.arn(bucket);
         boolean inAccount = access.acls().owner().equals(requester.account());
         Set<String> keys = sampleKeys(access, requester, any);
@@ -187,34 +188,46 @@ public final class Sharing {
     /** A pattern matches its own text, so the key part of a resource is a key that it covers. */
     private static Set<String> sampleKeys(
             BucketAccess access, Requester requester, ConditionValues values) {
+        Set<String> keys = new HashSet<>(Set.of("*"));
+        resources(
+                        access.policy(),
+                        requester,
+                        values,
+                        one -> allowsUse(one) && one.principals().contains(requester))
+                .map(Glob::pattern)
+                .filter(pattern -> pattern.contains("/"))
+                .forEach(pattern -> keys.add(pattern.substring(pattern.indexOf('/') + 1)));
+        return keys;
+    }
+
+    /** Returns the resources of some of the requester's and the bucket's statements. */
+    static Stream<Glob> resources(
+            @Nullable BucketPolicy policy,
+            Requester requester,
+            ConditionValues values,
+            Predicate<Statement> selected) {
         List<Statement> statements = new ArrayList<>(requester.policies().statements());
         requester.policies().restrictions().forEach(statements::addAll);
-        statements.addAll(access.policy() == null ? List.of() : access.policy().statements());
-        Set<String> keys = new HashSet<>(Set.of("*"));
-        statements.stream()
-                .filter(statement ->
-                        allowsUse(statement) && statement.principals().contains(requester))
+        statements.addAll(policy == null ? List.of() : policy.statements());
+        return statements.stream()
+                .filter(selected)
                 .flatMap(statement -> statement.resources().stream())
-                .forEach(resource -> {
+                .mapMulti((resource, found) -> {
                     var _ =
                             resource.test(
                                     values,
                                     glob -> {
-                                        int slash = glob.pattern().indexOf('/');
-                                        if (slash >= 0) {
-                                            keys.add(glob.pattern().substring(slash + 1));
-                                        }
+                                        found.accept(glob);
                                         return Match.NO;
                                     });
                 });
-        return keys;
     }
 
     private static boolean allowsUse(Statement statement) {
         return statement.allow() && USES.stream().anyMatch(statement::matchesAction);
     }
 
-    private record AnyRequest(ConditionValues current) implements ConditionValues {
+    record AnyRequest(ConditionValues current, boolean hasPrefix) implements ConditionValues {
         @Override
         public @Nullable String find(ConditionKey key, String tag) {
             return current.find(key, tag);
@@ -222,7 +235,7 @@ public final class Sharing {
 
         @Override
         public boolean isEvaluatedElsewhere(ConditionKey key) {
-            return key.describesOperation();
+            return key.describesOperation() && !(hasPrefix && key == ConditionKey.PREFIX);
         }
     }
 }

@@ -128,6 +128,15 @@ public record Statement(
         return new Statement(allow, principals, actions, some, conditions, inverted);
     }
 
+    /** Returns whether the statement grants access to everyone at some addresses. */
+    boolean isPublicInNetwork() {
+        return allow
+                && principals.wildcard()
+                && conditions.stream()
+                        .filter(Condition::restrictsPrincipals)
+                        .allMatch(one -> one.key() == ConditionKey.SOURCE_IP);
+    }
+
     /** Returns whether the statement grants public access. */
     boolean isPublic() {
         return allow
