@@ -110,10 +110,8 @@ test('a user creates and manages one bucket, and only reads a shared one', async
     await tab.checkAccessibility('buckets');
     await tab.open('bucket', {bucket: shared});
     await tab.see('do not allow you to see this setting');
-    await remove(tab, shared);
-    await tab.see('Your policies do not allow this');
-    await s3.headBucket({Bucket: shared});
-    await tab.click('Cancel');
+    await tab.open('buckets');
+    assert.equal(await tab.has('Delete', shared), false);
     await remove(tab, Bucket);
     await tab.see(`Deleted ${Bucket}`);
   });

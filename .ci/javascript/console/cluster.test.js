@@ -7,7 +7,7 @@ const NODE = 'm1-d1';
 
 test('root sees the cluster, now and earlier', () =>
   as(root, async tab => {
-    await tab.open('');
+    await tab.open('overview');
     await tab.see('What may fail right now');
     await tab.see('4 of 4');
     await tab.checkAccessibility('overview');

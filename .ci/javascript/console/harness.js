@@ -202,7 +202,10 @@ class Tab {
     const directory = env.CYX_PICTURES ?? join(tmpdir(), 'cyxcloud-pictures');
     mkdirSync(directory, {recursive: true});
     const path = join(directory, `${name}.png`);
+    // The page scrolls inside the body, which must grow to show all of it.
+    await this.page.evaluate(() => (document.body.style.cssText = 'height: auto; min-height: 100dvh'));
     await this.page.screenshot({path, fullPage: true});
+    await this.page.evaluate(() => (document.body.style.cssText = ''));
     return path;
   }
 
@@ -220,7 +223,9 @@ class Tab {
       const found = await this.page.evaluate(async () => {
         const runOnly = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'];
         const {violations} = await window.axe.run({runOnly, iframes: false, resultTypes: ['violations']});
-        const wide = document.documentElement.scrollWidth > innerWidth ? ['the page is wider than the screen'] : [];
+        const wide = [...document.querySelectorAll('html, #view')].some(one => one.scrollWidth > innerWidth)
+          ? ['the page is wider than the screen']
+          : [];
         return violations
           .flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 150)}`))
           .concat(wide);

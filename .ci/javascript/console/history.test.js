@@ -50,7 +50,12 @@ test('a user restores only the keys that it may write', async () => {
     await clickRestoreFirst(tab, Bucket, 'mine');
     await tab.submit('Restore now');
     await tab.see('Restored 1 key');
-    await clickRestoreFirst(tab, Bucket, 'other');
+    await tab.open('history', {bucket: Bucket, key: 'other'});
+    await tab.see(restoreFirst.split(' ')[1]);
+    assert.equal(await tab.has(restoreFirst), false);
+    await tab.open('history', {bucket: Bucket});
+    await (await tab.find('From slider')).press('ArrowRight');
+    await tab.click('Restore to the From moment');
     await tab.see('your policies do not allow it');
   });
   assert.equal(await read(Bucket, 'mine'), 'first');

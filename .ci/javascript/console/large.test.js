@@ -71,7 +71,7 @@ test(`the first page of ${MANY_KEYS} keys costs as much as that of 100`, async t
     const requests = [];
     tab.page.on(
       'request',
-      request => request.url().includes(buckets[1]) && requests.push(new URL(request.url()).searchParams),
+      request => request.url().includes('_bucket=' + buckets[1]) && requests.push(new URL(request.url()).searchParams),
     );
     const times = [[], []];
     for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {

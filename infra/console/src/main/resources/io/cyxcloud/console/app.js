@@ -13,7 +13,9 @@ const root = document.documentElement;
 let leave = new AbortController();
 
 const mayOpen = page => !page.needs || can(page.needs);
-const tabsOf = section => section.pages.filter(page => page.tab && mayOpen(page));
+// A user whom only a bucket's policy lets read history gets there from that bucket.
+const tabsOf = section =>
+  section.pages.filter(page => page.tab && mayOpen(page) && (page.path !== 'history' || session.readsHistory));
 const link = (page, title, current) => el('a', {href: href(page.path), 'aria-current': current && 'page'}, title);
 
 function address() {
@@ -26,7 +28,7 @@ async function route() {
   leave = new AbortController();
   const {signal} = leave;
   const {path, parameters} = address();
-  const wanted = path || (can('getStatus') ? 'overview' : 'buckets');
+  const wanted = path || 'buckets';
   const section = SECTIONS.find(one => one.pages.some(page => page.path === wanted));
   const page = section?.pages.find(one => one.path === wanted);
   showNavigation(section, page);
@@ -59,7 +61,7 @@ function showNavigation(section, page) {
     );
   const siblings = section ? tabsOf(section) : [];
   tabs.replaceChildren(...siblings.map(one => link(one, one.tab, one === page)));
-  tabs.hidden = siblings.length < 2;
+  tabs.hidden = siblings.length < 2 || !page.tab;
   momentBar.hidden = !page?.moment;
   if (!page?.moment) moment.at = null;
   else if (!moment.at && !momentBar.contains(document.activeElement))
@@ -81,6 +83,7 @@ function begin(description) {
   Object.assign(session, description);
   bar.hidden = false;
   document.getElementById('user').textContent = session.name;
+  if (!can('listOwnKeys')) document.getElementById('user').removeAttribute('href');
   if (can('getStatus')) every(STATUS_POLL_MS, showState);
   window.addEventListener('hashchange', () => {
     document.querySelectorAll('dialog[open]').forEach(dialog => dialog.close());

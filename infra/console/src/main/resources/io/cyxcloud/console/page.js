@@ -35,6 +35,15 @@ export const percent = fraction => (fraction * 100).toFixed(fraction < 0.1 ? 1 :
 export const plural = (count, word) => `${number(count)} ${word}${count === 1 ? '' : 's'}`;
 export const time = ms => new Date(ms).toISOString().replace('T', ' ').slice(0, 19) + 'Z';
 
+const CLOCK = new Intl.DateTimeFormat(undefined, {timeStyle: 'short'});
+const CALENDAR = new Intl.DateTimeFormat(undefined, {dateStyle: 'medium'});
+
+/** Returns a time element in the reader's time zone and format. Its tooltip has the time in UTC. */
+export function localTime(ms) {
+  const day = CALENDAR.format(ms) === CALENDAR.format() ? 'Today' : CALENDAR.format(ms);
+  return el('time', {datetime: new Date(ms).toISOString(), title: time(ms)}, `${day}, ${CLOCK.format(ms)}`);
+}
+
 export function ago(ms, nowMs = Date.now()) {
   const seconds = Math.max(0, Math.round((nowMs - ms) / 1000));
   if (seconds < 90) return seconds + ' s ago';
@@ -52,7 +61,7 @@ export class ApiError extends Error {
   }
 }
 
-/** The signed-in user: `name`, `arn`, `root`, `temporary`, `expiresMs` and the `allowed` endpoint ids. */
+/** The signed-in user: `name`, `arn`, `root`, `temporary`, `readsHistory`, `expiresMs` and the `allowed` endpoint ids. */
 export const session = {allowed: []};
 
 /** Returns whether the user's policies allow an endpoint of the admin API on some resource. */

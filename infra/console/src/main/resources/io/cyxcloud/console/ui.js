@@ -80,7 +80,7 @@ export const figure = (label, value, detail = '', kind = '') =>
     el('span', {class: 'detail'}, detail),
   );
 
-/** Shows a notice. A failure stays until it is dismissed. */
+/** Shows a notice. A failure stays until it is dismissed, or the user leaves the page. */
 export function toast(textOrFailure, undo) {
   const failed = textOrFailure instanceof Error;
   const undoOnce = () => {
@@ -94,9 +94,17 @@ export function toast(textOrFailure, undo) {
     undo && button('Undo', undoOnce),
     failed && el('button', {type: 'button', onclick: () => notice.remove()}, 'Dismiss'),
   );
-  document.getElementById('toasts').append(notice);
-  if (!failed) setTimeout(() => notice.remove(), undo ? UNDO_MS : TOAST_MS);
+  for (const earlier of document.querySelectorAll('.toast.bad')) if (earlier.isEqualNode(notice)) earlier.remove();
+  document.getElementById('toasts').prepend(notice);
+  // The caller may be about to open the page that the failure belongs to.
+  if (failed) setTimeout(() => (notice.page = location.hash));
+  else setTimeout(() => notice.remove(), undo ? UNDO_MS : TOAST_MS);
 }
+
+window.addEventListener('hashchange', () => {
+  for (const notice of document.querySelectorAll('.toast.bad'))
+    if (notice.page && notice.page !== location.hash) notice.remove();
+});
 
 /** Returns a button that ignores clicks while its work runs, and reports a failure. Classes: `primary`, `danger`, `quiet`. */
 export function button(label, work, attributes = {}) {
@@ -115,7 +123,7 @@ export function button(label, work, attributes = {}) {
   return element;
 }
 
-/** Returns a table. A column is `{title, cell: row => content, right, unseen}`; `unseen` hides the title visually. */
+/** Returns a table. A column is `{title, cell: row => content, right, unseen, sorted}`; `unseen` hides the title visually. */
 export function table(label, columns, rows) {
   const align = column => (column.right ? 'right' : null);
   return el(
@@ -133,7 +141,7 @@ export function table(label, columns, rows) {
           columns.map(column =>
             el(
               'th',
-              {scope: 'col', class: align(column)},
+              {scope: 'col', class: align(column), 'aria-sort': column.sorted},
               column.unseen ? el('span', {class: 'unseen'}, column.title) : column.title,
             ),
           ),

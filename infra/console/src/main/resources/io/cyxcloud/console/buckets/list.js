@@ -1,21 +1,45 @@
 // The list of buckets, with their sizes.
 import {deletedBuckets, undelete} from '../history/undelete.js';
-import {bytes, el, get, go, href, number, refresh, time} from '../page.js';
+import {icon} from '../icons.js';
+import {bytes, can, el, get, go, href, localTime, number, refresh} from '../page.js';
+import {permissions, SETTINGS} from '../permissions.js';
 import {child, children, s3, s3Xml, text, xml} from '../s3.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, table, toast} from '../ui.js';
 
 /** The usage endpoint takes this many names. */
 const PAGE_SIZE = 100;
+const LOCKING = ['s3:PutBucketVersioning', 's3:PutBucketObjectLockConfiguration'];
+
+/** The label, its style and its explanation. */
+const EXPOSURES = {
+  PRIVATE: ['Private', '', 'No policy or ACL in effect grants access to everyone.'],
+  PUBLIC: ['Public', 'unavailable', "The bucket's policy or ACL grants some access to everyone."],
+  CONDITIONAL: [
+    'May be public',
+    'degraded',
+    'Objects can have public ACLs, or the policy admits everyone in a network.',
+  ],
+  UNKNOWN: ['Unknown', '', 'Your policies do not allow you to see this, or it could not be read.'],
+};
+
+export function exposureBadge(usage) {
+  const [label, style, title] = EXPOSURES[usage?.exposure ?? 'UNKNOWN'];
+  return el('span', {class: 'badge ' + style, title}, label);
+}
 
 export async function buckets(container, {prefix = '', after, deleted}, signal) {
+  const inNew = await permissions(['s3:CreateBucket', LOCKING], ['*'], signal);
+  const mayCreate = inNew('s3:CreateBucket');
   const title = heading(
     'Buckets',
-    el(
-      'a',
-      {class: 'button', href: href('buckets', {prefix, deleted: deleted ? null : 'true'})},
-      deleted ? 'Hide deleted' : 'Show deleted',
-    ),
-    button('Create bucket', create, {class: 'primary'}),
+    mayCreate &&
+      can('listDeletedBuckets') &&
+      el(
+        'a',
+        {class: 'button', href: href('buckets', {prefix, deleted: deleted ? null : 'true'})},
+        deleted ? 'Hide deleted' : 'Show deleted',
+      ),
+    mayCreate && button('Create bucket', () => create(inNew), {class: 'primary'}),
   );
   const removed = deleted ? deletedBuckets(prefix, signal) : '';
   let listing;
@@ -41,10 +65,11 @@ export async function buckets(container, {prefix = '', after, deleted}, signal) 
     name: text(row, 'Name'),
     createdMs: Date.parse(text(row, 'CreationDate')),
   }));
-  const usage = await usageOf(
-    rows.map(row => row.name),
-    signal,
-  );
+  const names = rows.map(row => row.name);
+  const [usage, may] = await Promise.all([
+    usageOf(names, signal),
+    permissions([SETTINGS, 's3:DeleteBucket', 's3:CreateBucket', 'undelete'], names, signal),
+  ]);
   const next = text(listing, 'ContinuationToken');
   const filter = el(
     'form',
@@ -68,11 +93,13 @@ export async function buckets(container, {prefix = '', after, deleted}, signal) 
       {class: 'card'},
       filter,
       rows.length
-        ? table('Buckets', columns(usage), rows)
+        ? table('Buckets', columns(usage, may), rows)
         : empty(
             prefix
               ? `No bucket starts with "${prefix}". Change the filter.`
-              : 'There are no buckets yet. Create one to store objects.',
+              : mayCreate
+                ? 'There are no buckets yet. Create one to store objects.'
+                : 'You have no buckets yet. Ask an administrator for access.',
           ),
       actions(
         after ? el('a', {class: 'button', href: href('buckets', {prefix})}, 'First page') : null,
@@ -93,10 +120,14 @@ export async function usageOf(names, signal) {
   }
 }
 
-function columns(usage) {
+function columns(usage, may) {
   const known = show => row => (usage.has(row.name) ? show(usage.get(row.name)) : '–');
   return [
-    {title: 'Name', cell: row => el('a', {href: href('objects', {bucket: row.name})}, row.name)},
+    {
+      title: 'Name',
+      cell: row => el('a', {class: 'named', href: href('objects', {bucket: row.name})}, icon('bucket'), row.name),
+    },
+    {title: 'Access', cell: row => exposureBadge(usage.get(row.name))},
     {
       title: 'Size',
       right: true,
@@ -104,14 +135,18 @@ function columns(usage) {
     },
     {title: 'Objects', right: true, cell: known(one => number(one.objects))},
     {title: 'Owner', cell: known(one => one.owner)},
-    {title: 'Created', cell: row => time(row.createdMs).slice(0, 10)},
+    {title: 'Created', cell: row => localTime(row.createdMs)},
     {
       title: 'Actions',
       unseen: true,
       cell: row =>
         actions(
-          el('a', {class: 'button', href: href('bucket', {bucket: row.name})}, 'Settings'),
-          button('Delete', () => remove(row.name), {class: 'danger'}),
+          SETTINGS.some(action => may(action, row.name)) &&
+            el('a', {class: 'button', href: href('bucket', {bucket: row.name})}, 'Settings'),
+          may('s3:DeleteBucket', row.name) &&
+            button('Delete', () => remove(row.name, may(['s3:CreateBucket', 's3:ListBucket', 'undelete'], row.name)), {
+              class: 'danger',
+            }),
         ),
     },
   ];
@@ -130,7 +165,7 @@ const openByName = () =>
     }),
   );
 
-async function create() {
+async function create(may) {
   const name = await dialog({
     title: 'Create a bucket',
     action: 'Create',
@@ -140,12 +175,14 @@ async function create() {
         input('name', {required: true, minlength: 3, maxlength: 63}),
         '3 to 63 lower-case letters, digits, dots and hyphens.',
       ),
-      field('Versioning', input('versioning', {type: 'checkbox'}), 'Keeps every version until you delete it.'),
-      field(
-        'Object Lock',
-        input('lock', {type: 'checkbox'}),
-        'Lets you protect versions from deletion. It turns versioning on for good.',
-      ),
+      may('s3:PutBucketVersioning') &&
+        field('Versioning', input('versioning', {type: 'checkbox'}), 'Keeps every version until you delete it.'),
+      may(LOCKING) &&
+        field(
+          'Object Lock',
+          input('lock', {type: 'checkbox'}),
+          'Lets you protect versions from deletion. It turns versioning on for good.',
+        ),
     ],
     submit: async ({name: bucket, versioning, lock}) => {
       await s3('PUT', {bucket, headers: lock ? {'x-amz-bucket-object-lock-enabled': 'true'} : {}});
@@ -162,8 +199,8 @@ async function create() {
   if (name) go('objects', {bucket: name});
 }
 
-async function remove(bucket) {
-  const times = await get('history/window').catch(() => null);
+async function remove(bucket, mayUndo) {
+  const times = mayUndo && (await get('history/window').catch(() => null));
   const done = await confirm({
     title: `Delete ${bucket}?`,
     action: 'Delete bucket',

@@ -13,6 +13,7 @@ const after = (count, what) => count && `${what} after ${plural(Number(count), '
 
 export const LIFECYCLE = {
   setting: 'lifecycle',
+  action: 's3:PutLifecycleConfiguration',
   root: 'LifecycleConfiguration',
   noun: 'lifecycle rule',
   none: 'There are no rules. Add one to delete old objects automatically.',
@@ -69,6 +70,7 @@ export const LIFECYCLE = {
 
 export const CORS = {
   setting: 'cors',
+  action: 's3:PutBucketCORS',
   root: 'CORSConfiguration',
   noun: 'CORS rule',
   none: 'There are no rules. Add one to let the scripts of a website use this bucket.',
@@ -103,6 +105,7 @@ const EVENTS = [
 
 export const NOTIFICATIONS = {
   setting: 'notification',
+  action: 's3:PutBucketNotification',
   root: 'NotificationConfiguration',
   noun: 'notification',
   keepsEmpty: true,
@@ -150,9 +153,11 @@ export const NOTIFICATIONS = {
 };
 
 /** Renders a list of rules. Rules that the form cannot express are kept as they are, and can be edited as XML. */
-export async function rules(kind, bucket, reload) {
+export async function rules(kind, bucket, reload, mayChange) {
   const stored = await load(bucket, kind.setting);
   const list = [...(stored?.children ?? [])];
+  if (!mayChange)
+    return list.length ? table(kind.noun + 's', kind.columns, list) : empty(`There are no ${kind.noun}s.`);
   const source = root => (root ? serialize(root) : '');
 
   async function write(next) {

@@ -1,20 +1,33 @@
 // The settings of one bucket. Each loads by itself, so that a denied one does not hide the others.
-import {bytes, can, card, el, href, number, plural, post} from '../page.js';
+import {bytes, card, el, href, number, plural, post} from '../page.js';
+import {HISTORY, permissions} from '../permissions.js';
 import {s3, text, xml} from '../s3.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, lazy, pairs, select, toast} from '../ui.js';
 import {at, load, save} from './documents.js';
-import {usageOf} from './list.js';
+import {exposureBadge, usageOf} from './list.js';
 import {CORS, LIFECYCLE, NOTIFICATIONS, rules} from './rules.js';
 
 const GIB = 2 ** 30;
+const ACTIONS = [
+  HISTORY,
+  [CORS, LIFECYCLE, NOTIFICATIONS].map(kind => kind.action),
+  's3:PutBucketVersioning',
+  's3:PutBucketObjectLockConfiguration',
+  's3:PutBucketPolicy',
+  's3:DeleteBucketPolicy',
+  'getHistoryDiff',
+  'listSnapshots',
+  'setBucketQuota',
+];
 
-export function settings(container, {bucket}) {
+export async function settings(container, {bucket}, signal) {
   if (!bucket) throw new Error('The address names no bucket. Choose one on the Buckets page.');
+  const may = await permissions(ACTIONS, [bucket], signal);
   const parts = [];
   const reloadAll = () => parts.forEach(part => part.reload());
   const part = (title, render) => {
     const content = lazy(() =>
-      render(bucket, () => content.reload()).catch(failure => {
+      render(bucket, () => content.reload(), may).catch(failure => {
         if (failure.code === 'AccessDenied')
           return el('p', {class: 'quiet-text'}, 'Your policies do not allow you to see this setting.');
         throw failure;
@@ -27,22 +40,22 @@ export function settings(container, {bucket}) {
     heading(
       `Settings of ${bucket}`,
       el('a', {class: 'button', href: href('objects', {bucket})}, 'Objects'),
-      can('listSnapshots') && el('a', {class: 'button', href: href('snapshots', {bucket})}, 'Snapshots'),
-      el('a', {class: 'button', href: href('history', {bucket})}, 'History'),
+      may('listSnapshots') && el('a', {class: 'button', href: href('snapshots', {bucket})}, 'Snapshots'),
+      may([...HISTORY, 'getHistoryDiff']) && el('a', {class: 'button', href: href('history', {bucket})}, 'History'),
     ),
     el(
       'div',
       {class: 'tiles'},
       part('Usage and quota', quota),
       part('Versioning', versioning),
-      part('Object Lock', () => lock(bucket, reloadAll)),
+      part('Object Lock', () => lock(bucket, reloadAll, may)),
     ),
     part('Policy', policy),
     ...[
       ['Lifecycle', LIFECYCLE],
       ['CORS', CORS],
       ['Notifications', NOTIFICATIONS],
-    ].map(([title, kind]) => part(title, (_, reload) => rules(kind, bucket, reload))),
+    ].map(([title, kind]) => part(title, (_, reload) => rules(kind, bucket, reload, may(kind.action)))),
   );
 }
 
@@ -52,7 +65,7 @@ async function saved(change, reload) {
   await reload();
 }
 
-async function quota(bucket, reload) {
+async function quota(bucket, reload, may) {
   const usage = (await usageOf([bucket])).get(bucket);
   if (!usage)
     return el('p', {class: 'quiet-text'}, 'The bucket does not exist, or your policies do not allow you to list it.');
@@ -83,12 +96,13 @@ async function quota(bucket, reload) {
       ['Size', bytes(usage.sizeBytes) + (usage.quotaBytes ? ' of ' + bytes(usage.quotaBytes) : ', no limit')],
       ['Objects', number(usage.objects) + (usage.quotaObjects ? ' of ' + number(usage.quotaObjects) : ', no limit')],
       ['Owner', usage.owner],
+      ['Access', exposureBadge(usage)],
     ]),
-    can('setBucketQuota') ? actions(button('Set quota', edit)) : null,
+    may('setBucketQuota') ? actions(button('Set quota', edit)) : null,
   ];
 }
 
-async function versioning(bucket, reload) {
+async function versioning(bucket, reload, may) {
   const status = text(await load(bucket, 'versioning'), 'Status') || 'Off';
   const set = to => save(bucket, 'versioning', xml('VersioningConfiguration', xml('Status', to)));
   const suspend = () =>
@@ -100,15 +114,16 @@ async function versioning(bucket, reload) {
     });
   return [
     pairs([['Status', status]]),
-    actions(
-      status === 'Enabled'
-        ? button('Suspend versioning', () => saved(suspend(), reload))
-        : button('Enable versioning', () => saved(set('Enabled'), reload)),
-    ),
+    may('s3:PutBucketVersioning') &&
+      actions(
+        status === 'Enabled'
+          ? button('Suspend versioning', () => saved(suspend(), reload))
+          : button('Enable versioning', () => saved(set('Enabled'), reload)),
+      ),
   ];
 }
 
-async function lock(bucket, reload) {
+async function lock(bucket, reload, may) {
   const stored = await load(bucket, 'object-lock');
   const [mode, days, years] = ['Mode', 'Days', 'Years'].map(name => at(stored, 'Rule', 'DefaultRetention', name));
   const edit = () =>
@@ -162,11 +177,11 @@ async function lock(bucket, reload) {
         mode ? `${mode.toLowerCase()}, ${plural(Number(days || years), days ? 'day' : 'year')}` : 'none',
       ],
     ]),
-    actions(button('Configure Object Lock', edit)),
+    may('s3:PutBucketObjectLockConfiguration') && actions(button('Configure Object Lock', edit)),
   ];
 }
 
-async function policy(bucket, reload) {
+async function policy(bucket, reload, may) {
   const request = {bucket, query: {policy: ''}};
   const stored = await s3('GET', request).then(
     response => response.json(),
@@ -204,6 +219,9 @@ async function policy(bucket, reload) {
     stored
       ? el('pre', {tabindex: 0}, source)
       : empty('There is no bucket policy. Add one to share the bucket or to restrict it.'),
-    actions(button('Edit policy', edit), stored && button('Delete policy', remove, {class: 'danger'})),
+    actions(
+      may('s3:PutBucketPolicy') && button('Edit policy', edit),
+      stored && may('s3:DeleteBucketPolicy') && button('Delete policy', remove, {class: 'danger'}),
+    ),
   ];
 }

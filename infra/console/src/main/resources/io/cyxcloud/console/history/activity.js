@@ -97,7 +97,7 @@ const columns = (view, prefix) => [
     cell: burst =>
       actions(
         button('Compare', () => view.compare(burst.firstMs - 1, burst.lastMs)),
-        button('Restore to before', () => undo(view, prefix, burst)),
+        view.mayRestore && button('Restore to before', () => undo(view, prefix, burst)),
       ),
   },
 ];

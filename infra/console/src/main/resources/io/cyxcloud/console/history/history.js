@@ -1,5 +1,6 @@
 // The history of a prefix or of one key: changes between two moments, and restores.
-import {bytes, can, card, el, get, go, href, plural, post, refresh, time} from '../page.js';
+import {bytes, card, el, get, go, href, plural, post, refresh, time} from '../page.js';
+import {HISTORY, nameIn, permissions, READ_PAST, withPermissions} from '../permissions.js';
 import {children, child, s3Url, s3Xml, text} from '../s3.js';
 import {actions, button, confirm, dialog, field, follow, form, heading, input, lazy, styleSheet, toast} from '../ui.js';
 import {activity} from './activity.js';
@@ -7,6 +8,7 @@ import {purge} from './purges.js';
 import {paged, steps} from './tables.js';
 
 const BADGES = {added: 'healthy', changed: 'degraded', deleted: 'unavailable'};
+export const RESTORE = [...READ_PAST, 's3:PutObject'];
 const BUCKET_LINKS_MAX = 30;
 /** The window's start moves on while the page is open. */
 const MARGIN_MS = 60_000;
@@ -35,9 +37,10 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     ),
   );
   if (!bucket) {
-    const links = buckets
-      .slice(0, BUCKET_LINKS_MAX)
-      .map(one => text(one, 'Name'))
+    const names = buckets.slice(0, BUCKET_LINKS_MAX).map(one => text(one, 'Name'));
+    const inBucket = await permissions(HISTORY, names, signal);
+    const links = names
+      .filter(name => inBucket(HISTORY, name))
       .map(name => el('a', {class: 'button', href: href('history', {bucket: name})}, name));
     return container.replaceChildren(
       heading('History'),
@@ -54,9 +57,10 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     );
   }
 
-  const [{fromMs}, {fromMs: ownMs, nowMs}] = await Promise.all([
+  const [{fromMs}, {fromMs: ownMs, nowMs}, may] = await Promise.all([
     get('history/window', {}, signal),
     get('history/window', {bucket, prefix: key ?? prefix}, signal),
+    permissions([RESTORE, 'restoreHistory', 'purgeObject'], [nameIn(bucket, {key, prefix}), bucket], signal),
   ]);
   const firstMs = Math.max(ownMs, fromMs + Math.min(MARGIN_MS, Math.floor((nowMs - fromMs) / 10)));
   const range = {fromMs: firstMs, toMs: nowMs};
@@ -68,6 +72,8 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     nowMs,
     signal,
     compare,
+    may,
+    mayRestore: may(RESTORE) && may('restoreHistory', bucket),
     restore: (scope, toMs) => restore({bucket, ...scope, to: String(toMs)}, time(toMs), progress, signal),
     undelete: (scope, sinceMs) =>
       restore({bucket, ...scope, sinceMs}, time(sinceMs), progress, signal, body =>
@@ -101,7 +107,7 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
       `History of ${bucket}/${key ?? prefix}`,
       el('a', {class: 'button', href: href('objects', {bucket, prefix})}, 'Objects'),
       button('Refresh', refresh),
-      Boolean(key) && can('purgeObject') && button('Purge', () => purge(bucket, key), {class: 'danger'}),
+      Boolean(key) && may('purgeObject') && button('Purge', () => purge(bucket, key), {class: 'danger'}),
     ),
     recent ? card('Activity', recent.timeline, recent.list) : '',
     card(
@@ -111,10 +117,11 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
         {class: 'moments'},
         from,
         to,
-        actions(
-          button('Undelete since the From moment', () => view.undelete(whole, range.fromMs), {class: 'primary'}),
-          restoreToFrom,
-        ),
+        view.mayRestore &&
+          actions(
+            button('Undelete since the From moment', () => view.undelete(whole, range.fromMs), {class: 'primary'}),
+            restoreToFrom,
+          ),
       ),
       progress,
       changes,
@@ -149,8 +156,8 @@ function momentControl(label, {firstMs, nowMs}, onChange) {
 
 const badge = change => el('span', {class: 'badge ' + BADGES[change]}, change);
 
-const download = (bucket, key, asOf, state) =>
-  state
+const download = (bucket, key, asOf, state, may) =>
+  state && may(READ_PAST)
     ? el(
         'a',
         {
@@ -159,7 +166,9 @@ const download = (bucket, key, asOf, state) =>
         },
         bytes(state.sizeBytes),
       )
-    : 'none';
+    : state
+      ? bytes(state.sizeBytes)
+      : 'none';
 
 /** Returns a table of the keys that differ between two points, each of which is a time or a snapshot. */
 export const differences = (request, signal, columns = []) =>
@@ -169,20 +178,26 @@ export const differences = (request, signal, columns = []) =>
       {title: 'Change', cell: one => badge(one.before ? (one.after ? 'changed' : 'deleted') : 'added')},
       ...columns,
     ],
-    after => get('history/diff', {...request, after}, signal).then(page => [page.changes, page.next]),
+    after =>
+      get('history/diff', {...request, after}, signal).then(async page => [
+        await withPermissions(RESTORE, request.bucket, page.changes, signal),
+        page.next,
+      ]),
   );
 
 function diff(view, prefix) {
   const {bucket, signal} = view;
   const {fromMs, toMs} = view.range;
   return differences({bucket, prefix, from: fromMs, to: toMs}, signal, [
-    {title: 'Before', right: true, cell: one => download(bucket, one.key, fromMs, one.before)},
-    {title: 'After', right: true, cell: one => download(bucket, one.key, toMs, one.after)},
+    {title: 'Before', right: true, cell: one => download(bucket, one.key, fromMs, one.before, one.may)},
+    {title: 'After', right: true, cell: one => download(bucket, one.key, toMs, one.after, one.may)},
     {
       title: 'Actions',
       unseen: true,
-      cell: ({key, before}) =>
-        before ? button('Restore', () => view.restore({key}, fromMs), {'aria-label': 'Restore ' + key}) : '',
+      cell: ({key, before, may}) =>
+        before && view.mayRestore && may(RESTORE)
+          ? button('Restore', () => view.restore({key}, fromMs), {'aria-label': 'Restore ' + key})
+          : '',
     },
   ]);
 }
@@ -194,12 +209,12 @@ function revisions(view, key) {
     [
       {title: 'Time', cell: one => time(one.atMs)},
       {title: 'State', cell: one => one.state?.etag ?? badge('deleted')},
-      {title: 'Content', right: true, cell: one => download(bucket, key, one.atMs, one.state)},
+      {title: 'Content', right: true, cell: one => download(bucket, key, one.atMs, one.state, view.may)},
       {
         title: 'Actions',
         unseen: true,
         cell: one =>
-          one.state
+          one.state && view.mayRestore
             ? button('Restore', () => view.restore({key}, one.atMs), {'aria-label': 'Restore ' + one.state.etag})
             : '',
       },

@@ -2,6 +2,7 @@
 import {MIB, MIGRATION, migrate, rateField} from '../buckets/migrations.js';
 import {addTarget, REPLICATION} from '../buckets/replication.js';
 import {bytes, can, el, get, href, number, post, refresh, time} from '../page.js';
+import {permissions} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, live, table} from '../ui.js';
 import {steps} from './tables.js';
 
@@ -15,15 +16,19 @@ const RESTORE = {
 
 /** The kinds that workers run. Any other job is a report of this console, which can only be stopped. */
 const KINDS = {
-  MIGRATION: {...MIGRATION, inBytes: true},
-  REPLICATION: {...REPLICATION, inBytes: true, continuous: true},
-  SCHEDULE: {continuous: true},
+  MIGRATION: {...MIGRATION, inBytes: true, needs: ['detachMigration']},
+  REPLICATION: {...REPLICATION, inBytes: true, continuous: true, needs: ['resyncReplication']},
+  SCHEDULE: {continuous: true, needs: ['createSnapshot', 'deleteSnapshot']},
   RESTORE,
   REWRAP: {},
   PACKING: {builtIn: true},
   TRANSITIONS: {builtIn: true},
   INVENTORY: {builtIn: true},
 };
+
+/** `needs` lists the endpoints whose actions control a job, on its bucket. */
+const needsOf = job => KINDS[job.kind]?.needs ?? [];
+const bucketOf = job => job.id.split('/')[1];
 
 function state(job) {
   const kind = KINDS[job.kind];
@@ -56,36 +61,38 @@ const stop = ({id, description, kind}) =>
     submit: () => post('jobs/cancel', {id}).then(refresh),
   });
 
-function controls(job) {
+function controls(job, may) {
   const kind = KINDS[job.kind];
   const paused = job.state === 'PAUSED';
-  const isControllable = !kind?.builtIn && (paused || job.state === 'RUNNING');
+  const isControllable = !kind?.builtIn && may(needsOf(job), bucketOf(job)) && (paused || job.state === 'RUNNING');
   const control = (label, work) => button(label, work, {'aria-label': `${label} ${job.id}`});
   return actions(
     isControllable && [
-      kind && control(paused ? 'Resume' : 'Pause', () => update(job, {paused: !paused})),
-      kind && job.kind !== 'SCHEDULE' && control('Limit', () => limit(job, kind.inBytes)),
-      !kind?.continuous && control('Stop', () => stop(job)),
+      can('updateJob') && kind && control(paused ? 'Resume' : 'Pause', () => update(job, {paused: !paused})),
+      can('updateJob') && kind && job.kind !== 'SCHEDULE' && control('Limit', () => limit(job, kind.inBytes)),
+      can('cancelJob') && !kind?.continuous && control('Stop', () => stop(job)),
     ],
-    kind?.controls?.(job, job.id.split('/')[1], control),
+    kind?.controls?.(job, bucketOf(job), control),
   );
 }
 
-const COLUMNS = [
+const columns = may => [
   {title: 'Job', cell: job => job.description},
   {title: 'Started', cell: job => `${time(job.startedMs)} by ${job.caller}`},
   {title: 'State', cell: state},
   {title: 'Progress', cell: progress},
-  {title: 'Actions', unseen: true, cell: controls},
+  {title: 'Actions', unseen: true, cell: job => controls(job, may)},
 ];
 
 export function jobs(container, {prefix, after}, signal) {
   const results = el('div');
   const list = live(async () => {
     const page = await get('jobs', {prefix, after}, signal);
+    const guarded = page.jobs.filter(job => needsOf(job).length);
+    const may = await permissions(guarded.map(needsOf), guarded.map(bucketOf), signal);
     return page.jobs.length
       ? [
-          table('Jobs', COLUMNS, page.jobs),
+          table('Jobs', columns(may), page.jobs),
           page.next && el('a', {href: href('jobs', {prefix, after: page.next})}, 'Next page'),
         ]
       : empty('There are no jobs. Migrations, replication and restores appear here when you start them.');

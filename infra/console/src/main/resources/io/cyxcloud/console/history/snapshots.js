@@ -1,7 +1,11 @@
 // The snapshots and forks of a bucket.
-import {bytes, can, card, el, get, go, href, number, plural, post, refresh, time} from '../page.js';
+import {bytes, card, el, get, go, href, number, plural, post, refresh, time} from '../page.js';
+import {HISTORY, permissions, READ_PAST} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, form, heading, input, lazy, styleSheet, table} from '../ui.js';
-import {differences, restore} from './history.js';
+import {differences, RESTORE, restore} from './history.js';
+
+const FORK = ['forkBucket', ...HISTORY, ...READ_PAST];
+const ACTIONS = [FORK, RESTORE, 'createSnapshot', 'deleteSnapshot', 'lockSnapshot', 'getHistoryDiff', 'restoreHistory'];
 
 export async function snapshots(container, {bucket}, signal) {
   await styleSheet('history/history.css');
@@ -23,31 +27,34 @@ export async function snapshots(container, {bucket}, signal) {
       ),
     );
   }
-  const {entries, schedule} = await get('snapshots', {bucket}, signal);
+  const [{entries, schedule}, may] = await Promise.all([
+    get('snapshots', {bucket}, signal),
+    permissions(ACTIONS, [bucket], signal),
+  ]);
   const progress = el('div');
   container.replaceChildren(
     heading(
       `Snapshots of ${bucket}`,
-      can('forkBucket') && button('Fork the bucket', () => fork(bucket)),
-      can('createSnapshot') && button('Take a snapshot', () => create(bucket), {class: 'primary'}),
+      may(FORK) && button('Fork the bucket', () => fork(bucket)),
+      may('createSnapshot') && button('Take a snapshot', () => create(bucket), {class: 'primary'}),
     ),
     el(
       'div',
       {class: 'card'},
       progress,
       entries.length
-        ? table('Snapshots and forks', columns(bucket, progress, signal), entries.toReversed())
+        ? table('Snapshots and forks', columns(bucket, may, progress, signal), entries.toReversed())
         : empty('Take a snapshot to keep the objects as they are now.'),
     ),
 
-    scheduleCard(bucket, schedule),
+    scheduleCard(bucket, may, schedule),
     chooser,
   );
 }
 
 const isLocked = one => one.lockedUntilMs > Date.now();
 
-const columns = (bucket, progress, signal) => [
+const columns = (bucket, may, progress, signal) => [
   {
     title: 'Name',
     cell: one => [
@@ -64,18 +71,19 @@ const columns = (bucket, progress, signal) => [
   {
     title: 'Actions',
     unseen: true,
-    cell: one => (one.fork ? '' : controls({bucket, name: one.name}, isLocked(one), progress, signal)),
+    cell: one => (one.fork ? '' : controls({bucket, name: one.name}, isLocked(one), may, progress, signal)),
   },
 ];
 
-function controls(snapshot, locked, progress, signal) {
-  const control = (id, label, work) => can(id) && button(label, work, {'aria-label': `${label} ${snapshot.name}`});
+function controls(snapshot, locked, may, progress, signal) {
+  const control = (needed, label, work) =>
+    may(needed) && button(label, work, {'aria-label': `${label} ${snapshot.name}`});
   return actions(
-    control('getHistoryDiff', 'Changes', () => changes(snapshot, signal)),
-    control('restoreHistory', 'Restore', () =>
+    control(['getHistoryDiff', ...HISTORY], 'Changes', () => changes(snapshot, signal)),
+    control(['restoreHistory', ...HISTORY, ...RESTORE], 'Restore', () =>
       restore({bucket: snapshot.bucket, to: snapshot.name}, snapshot.name, progress, signal),
     ),
-    control('forkBucket', 'Fork', () => fork(snapshot.bucket, snapshot.name)),
+    control(FORK, 'Fork', () => fork(snapshot.bucket, snapshot.name)),
     control('lockSnapshot', 'Lock', () => lock(snapshot)),
     !locked &&
       control('deleteSnapshot', 'Delete', () =>
@@ -132,7 +140,7 @@ const lock = snapshot =>
 
 const duration = minutes => (minutes % 60 ? plural(minutes, 'minute') : plural(minutes / 60, 'hour'));
 
-function scheduleCard(bucket, schedule) {
+function scheduleCard(bucket, may, schedule) {
   const save = next => post('snapshots/schedule', {bucket, schedule: next}).then(refresh);
   const hours = (name, minutes) =>
     input(name, {type: 'number', min: 0, step: 'any', required: true, value: minutes / 60});
@@ -165,7 +173,7 @@ function scheduleCard(bucket, schedule) {
         ? `Every ${duration(schedule.everyMinutes)}, keeping ${schedule.keep}${schedule.lockMinutes ? `, each locked for ${duration(schedule.lockMinutes)}` : ''}.`
         : 'None.',
     ),
-    can('scheduleSnapshots') &&
+    may(['createSnapshot', 'deleteSnapshot']) &&
       actions(button('Set a schedule', edit), schedule && button('Remove the schedule', () => save(undefined))),
   );
 }

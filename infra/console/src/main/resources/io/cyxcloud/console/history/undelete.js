@@ -1,6 +1,7 @@
 // Lists deleted keys and buckets, and brings them back. Nothing here removes or overwrites anything.
 import {visible} from '../objects/names.js';
-import {bytes, card, el, get, href, plural, post, refresh, time} from '../page.js';
+import {bytes, can, card, el, get, href, localTime, plural, post, refresh, time} from '../page.js';
+import {permissions, UNDELETE, withPermissions} from '../permissions.js';
 import {button, dialog, follow, lazy, toast} from '../ui.js';
 import {paged, steps} from './tables.js';
 
@@ -42,19 +43,28 @@ export function deletedKeys(bucket, directory, prefix, signal) {
           : el('span', {class: 'object-key'}, nameOf(row)),
     },
     {title: 'Size', right: true, cell: row => !row.isDirectory && bytes(row.sizeBytes)},
-    {title: 'Deleted', cell: row => !row.isDirectory && time(row.deletedMs)},
+    {title: 'Deleted', cell: row => !row.isDirectory && localTime(row.deletedMs)},
     {
       title: 'Actions',
       unseen: true,
       right: true,
-      cell: row => action(nameOf(row), {bucket, [row.isDirectory ? 'prefix' : 'key']: row.key}),
+      cell: row => row.undeletable && action(nameOf(row), {bucket, [row.isDirectory ? 'prefix' : 'key']: row.key}),
     },
   ];
   const since = el('p', {class: 'quiet-text'});
   const load = async after => {
     const page = await get('history/deleted', {bucket, prefix, delimiter: '/', after}, signal);
     since.textContent = `Deletions since ${time(page.sinceMs)}.`;
-    return [[...page.prefixes.map(key => ({key, isDirectory: true})), ...page.keys], page.next];
+    const [may, rows] = await Promise.all([
+      permissions(['undelete'], [bucket], signal),
+      withPermissions(
+        UNDELETE,
+        bucket,
+        [...page.prefixes.map(key => ({key, isDirectory: true})), ...page.keys],
+        signal,
+      ),
+    ]);
+    return [rows.map(row => ({...row, undeletable: may('undelete') && row.may(UNDELETE)})), page.next];
   };
   const list = lazy(() => paged(columns, load, {label: 'Deleted keys', none: 'Nothing is deleted here.'}));
   return card('Deleted', since, list);
@@ -64,9 +74,14 @@ export function deletedKeys(bucket, directory, prefix, signal) {
 export function deletedBuckets(prefix, signal) {
   const columns = [
     {title: 'Name', cell: row => row.name},
-    {title: 'Created', cell: row => time(row.createdMs)},
-    {title: 'Deleted', cell: row => time(row.deletedMs)},
-    {title: 'Actions', unseen: true, right: true, cell: row => action(row.name, {bucket: row.name, bucketId: row.id})},
+    {title: 'Created', cell: row => localTime(row.createdMs)},
+    {title: 'Deleted', cell: row => localTime(row.deletedMs)},
+    {
+      title: 'Actions',
+      unseen: true,
+      right: true,
+      cell: row => can('undelete') && action(row.name, {bucket: row.name, bucketId: row.id}),
+    },
   ];
   const load = after => get('history/deleted-buckets', {prefix, after}, signal).then(page => [page.buckets, page.next]);
   return card(

@@ -1,10 +1,11 @@
 // The list of groups, and one group's members and policies.
 import {can, card, el, get, go, href, number, post, refresh} from '../page.js';
+import {permissions} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, styleSheet, table} from '../ui.js';
 import {heldPolicies} from './policies.js';
 
-export const removeMember = (group, user) =>
-  can('removeUserFromGroup') &&
+export const removeMember = (group, user, may) =>
+  may('removeUserFromGroup', 'group:' + group) &&
   button(
     'Remove',
     async () =>
@@ -50,7 +51,11 @@ export async function groups(container, _parameters, signal) {
 }
 
 export async function group(container, {name}, signal) {
-  const [{groups: rows}] = await Promise.all([get('groups', {}, signal), styleSheet('identity/identity.css')]);
+  const [{groups: rows}, may] = await Promise.all([
+    get('groups', {}, signal),
+    permissions(['deleteGroup', 'addUserToGroup', 'removeUserFromGroup'], ['group:' + name], signal),
+    styleSheet('identity/identity.css'),
+  ]);
   const row = rows.find(one => one.group === name);
   if (!row) throw new Error(`There is no group ${name}.`);
   const add = async () =>
@@ -71,18 +76,18 @@ export async function group(container, {name}, signal) {
     ? table(
         'Members',
         [
-          {title: 'User', cell: user => el('a', {href: href('user', {name: user})}, user)},
-          {title: 'Actions', unseen: true, right: true, cell: user => actions(removeMember(name, user))},
+          {title: 'User', cell: user => (can('getUser') ? el('a', {href: href('user', {name: user})}, user) : user)},
+          {title: 'Actions', unseen: true, right: true, cell: user => actions(removeMember(name, user, may))},
         ],
         row.members,
       )
     : empty(row.members ? 'No members yet.' : 'Listing the members needs iam:GetGroup.');
   container.replaceChildren(
-    heading('Group ' + name, can('deleteGroup') && button('Delete group', remove, {class: 'danger'})),
+    heading('Group ' + name, may('deleteGroup') && button('Delete group', remove, {class: 'danger'})),
     el(
       'div',
       {class: 'identity-cards'},
-      card('Members', members, actions(can('addUserToGroup') && button('Add member', add))),
+      card('Members', members, actions(may('addUserToGroup') && button('Add member', add))),
       card('Policies', heldPolicies('Group', name)),
     ),
   );

@@ -1,5 +1,6 @@
 // Access keys: the signed-in user's own, and those of any user.
 import {can, card, el, get, post, session, time} from '../page.js';
+import {permissions} from '../permissions.js';
 import {actions, button, confirm, copyable, dialog, empty, field, heading, input, lazy, table} from '../ui.js';
 
 /** Shows a new key pair. It is the only time that the secret is available. */
@@ -59,7 +60,9 @@ function statusOf(key) {
 /** Returns the keys of a user with their controls. Without a name, they are the caller's own. */
 export function keyList(name) {
   const path = name ? 'access-keys' : 'own-keys';
-  const may = verb => can(verb + (name ? 'AccessKey' : 'OwnKey'));
+  const endpoint = verb => verb + (name ? 'AccessKey' : 'OwnKey');
+  let permitted;
+  const may = verb => permitted(endpoint(verb));
   const revoke = (verb, key, change) =>
     confirm({
       title: `${verb} ${key.accessKey}?`,
@@ -96,6 +99,7 @@ export function keyList(name) {
   });
   const list = lazy(async () => {
     const {keys} = await get(path, {name});
+    permitted = await permissions(['create', 'update', 'delete'].map(endpoint), ['user:' + (name ?? session.name)]);
     return el(
       'div',
       {},

@@ -1,5 +1,6 @@
 // Managed and built-in policies, and the policies of a user or group.
 import {can, card, el, get, number, post, refresh} from '../page.js';
+import {permissions} from '../permissions.js';
 import {
   actions,
   button,
@@ -54,7 +55,9 @@ export const chosenPolicy = ({policy, bucket}) =>
 /** Returns the policies of a `User` or `Group` with their controls. */
 export function heldPolicies(kind, name) {
   const path = kind.toLowerCase() + 's/policies';
-  const may = verb => can(`${verb}${kind}Policy`);
+  const endpoint = verb => `${verb}${kind}Policy`;
+  let permitted;
+  const may = verb => permitted(endpoint(verb));
   const changing = work => async () => (await work()) && list.reload();
   const put = (policy, document) => post(path + '/put', {name, policy, document});
   const remove = (verb, row) =>
@@ -107,6 +110,9 @@ export function heldPolicies(kind, name) {
     );
   const list = lazy(async () => {
     const {policies: rows} = await get(path, {name});
+    permitted = await permissions(['put', 'delete', 'attach', 'detach'].map(endpoint), [
+      `${kind.toLowerCase()}:${name}`,
+    ]);
     return el(
       'div',
       {},
@@ -129,6 +135,11 @@ export function heldPolicies(kind, name) {
 
 export async function policies(container, _parameters, signal) {
   const [{policies: rows}] = await Promise.all([get('policies', {}, signal), styleSheet('identity/identity.css')]);
+  const may = await permissions(
+    ['updatePolicy', 'deletePolicy'],
+    rows.filter(row => !row.builtIn).map(row => 'policy:' + row.name),
+    signal,
+  );
   const changing = work => async () => (await work()) && refresh();
   const create = changing(() =>
     edit({
@@ -140,14 +151,14 @@ export async function policies(container, _parameters, signal) {
   const controls = ({name, builtIn, document: text}) =>
     actions(
       text &&
-        (!builtIn && can('updatePolicy')
+        (!builtIn && may('updatePolicy', 'policy:' + name)
           ? button(
               'Edit',
               changing(() => edit({title: name, text, save: document => post('policies/update', {name, document})})),
             )
           : button('View', () => view(name, text))),
       !builtIn &&
-        can('deletePolicy') &&
+        may('deletePolicy', 'policy:' + name) &&
         button(
           'Delete',
           changing(() =>

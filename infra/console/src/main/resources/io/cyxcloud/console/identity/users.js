@@ -1,5 +1,6 @@
 // The list of users, and one user's keys, policies, groups and quota.
 import {bytes, can, card, el, get, go, href, number, post, refresh, time} from '../page.js';
+import {permissions} from '../permissions.js';
 import {
   actions,
   button,
@@ -69,7 +70,10 @@ export async function users(container, {search = '', after}, signal) {
         ? table(
             'Users',
             [
-              {title: 'Name', cell: row => el('a', {href: href('user', {name: row.name})}, row.name)},
+              {
+                title: 'Name',
+                cell: row => (can('getUser') ? el('a', {href: href('user', {name: row.name})}, row.name) : row.name),
+              },
               {title: 'Account', cell: account},
               {title: 'Attached policies', cell: row => names(row.policies)},
               {title: 'Groups', cell: row => names(row.groups)},
@@ -89,7 +93,7 @@ export async function users(container, {search = '', after}, signal) {
   );
 }
 
-function quotaCard({name, quota}) {
+function quotaCard({name, quota}, may) {
   const amount = (key, value, step) => input(key, {type: 'number', min: 0, step, value, required: true});
   const edit = async () =>
     (await dialog({
@@ -117,11 +121,11 @@ function quotaCard({name, quota}) {
       ['Objects', quota.objectCountMax ? number(quota.objectCountMax) : 'No limit'],
       ['Buckets', quota.bucketCountMax ? number(quota.bucketCountMax) : 'Default'],
     ]),
-    actions(can('setUserQuota') && button('Edit quota', edit)),
+    actions(may('setUserQuota') && button('Edit quota', edit)),
   );
 }
 
-function groupsCard({name, groups}) {
+function groupsCard({name, groups}, may) {
   const join = async () => {
     const others = (await get('groups')).groups.map(one => one.group).filter(one => !groups.includes(one));
     if (!others.length) throw new Error('There is no other group. Create one on the Groups page.');
@@ -137,8 +141,11 @@ function groupsCard({name, groups}) {
       ? table(
           'Groups',
           [
-            {title: 'Group', cell: group => el('a', {href: href('group', {name: group})}, group)},
-            {title: 'Actions', unseen: true, right: true, cell: group => actions(removeMember(group, name))},
+            {
+              title: 'Group',
+              cell: group => (can('listGroups') ? el('a', {href: href('group', {name: group})}, group) : group),
+            },
+            {title: 'Actions', unseen: true, right: true, cell: group => actions(removeMember(group, name, may))},
           ],
           groups,
         )
@@ -149,6 +156,11 @@ function groupsCard({name, groups}) {
 
 export async function user(container, {name}, signal) {
   const [row] = await Promise.all([get('users/show', {name}, signal), styleSheet('identity/identity.css')]);
+  const may = await permissions(
+    ['deleteUser', 'setUserQuota', 'checkAccess', 'removeUserFromGroup'],
+    ['user:' + name, ...(row.groups ?? []).map(group => 'group:' + group)],
+    signal,
+  );
   const remove = async () =>
     (await confirm({
       title: `Delete ${name}?`,
@@ -157,7 +169,7 @@ export async function user(container, {name}, signal) {
       submit: () => post('users/delete', {name}),
     })) && go('users');
   container.replaceChildren(
-    heading('User ' + name, can('deleteUser') && button('Delete user', remove, {class: 'danger'})),
+    heading('User ' + name, may('deleteUser') && button('Delete user', remove, {class: 'danger'})),
     el(
       'div',
       {class: 'identity-cards'},
@@ -172,9 +184,9 @@ export async function user(container, {name}, signal) {
       ),
       row.keys && card('Access keys', keyList(name)),
       row.policies && card('Policies', heldPolicies('User', name)),
-      row.groups && groupsCard(row),
-      row.tenant && quotaCard(row),
-      can('checkAccess') && card('Can this user do this?', accessCheck({user: name})),
+      row.groups && groupsCard(row, may),
+      row.tenant && quotaCard(row, may),
+      may('checkAccess') && card('Can this user do this?', accessCheck({user: name})),
     ),
   );
 }

@@ -1,45 +1,58 @@
 // The page that lists one directory of a bucket, and accepts uploads to it.
+import {exposureBadge, usageOf} from '../buckets/list.js';
 import {deletedKeys} from '../history/undelete.js';
-import {bytes, el, go, href, number, problem, queryString, refresh, time} from '../page.js';
+import {fileIcon, icon} from '../icons.js';
+import {bytes, el, go, href, localTime, number, plural, problem, queryString, refresh} from '../page.js';
+import {HISTORY, nameIn, permissions, SETTINGS, withPermissions} from '../permissions.js';
 import {s3} from '../s3.js';
 import {actions, button, dialog, empty, field, form, heading, input, styleSheet, table, toast} from '../ui.js';
+import {directoryReader} from './directory.js';
 import {droppedFiles, pickedFiles} from './files.js';
-import {listObjects} from './listing.js';
 import {crumbs, directoryOf, downloadLink, visible} from './names.js';
 import {enqueue, isBusy, uploadEvents} from './queue.js';
 import {remove} from './remove.js';
 import './tray.js';
 
-const PAGE_KEYS = 100;
+const TYPING_MS = 150;
 const RELOAD_MS = 2000;
 
-/** `prefix` is the directory and, after its last slash, the filter. */
-export async function objects(container, {bucket, prefix = '', deleted}, signal) {
+/** `prefix` is the directory and, after its last slash, the start of the names to list. */
+export async function objects(container, {bucket, prefix = '', deleted, filter = '', sort = 'key'}, signal) {
   if (!bucket) return go('buckets');
   const directory = directoryOf(prefix);
-  const list = keyList(bucket, prefix, signal, deleted && refresh);
-  await Promise.all([styleSheet('objects/objects.css'), list.reload()]);
-  const filter = input('filter', {
-    type: 'search',
-    value: prefix.slice(directory.length),
-    placeholder: 'Filter by prefix',
-    'aria-label': 'Filter by prefix',
-  });
-  const search = form(filter, el('button', {}, 'Filter'), values =>
-    go('objects', {bucket, prefix: directory + values.filter, deleted}),
-  );
-  search.classList.add('key-filter');
+  const list = keyList({bucket, prefix, deleted, filter, sort}, signal);
+  const [may] = await Promise.all([
+    permissions(
+      [HISTORY, SETTINGS, 's3:GetObject', 's3:PutObject', 'listDeletedKeys'],
+      [nameIn(bucket, {prefix}), `${bucket}/${directory}`, bucket],
+      signal,
+    ),
+    styleSheet('objects/objects.css'),
+    list.reload(),
+  ]);
+  const mayUpload = may('s3:PutObject', `${bucket}/${directory}`);
+  const isSnapshot = bucket.includes('--at--');
+  const hasHistory = !isSnapshot && may('listDeletedKeys', bucket);
+  const exposure = el('span');
+  if (!directory && !isSnapshot)
+    usageOf([bucket], signal).then(usage => exposure.append(exposureBadge(usage.get(bucket))));
   container.replaceChildren(
     crumbs(bucket, directory),
     heading(
       directory ? visible(directory.slice(directoryOf(directory.slice(0, -1)).length)) : bucket,
-      el(
-        'a',
-        {class: 'button', href: href('objects', {bucket, prefix, deleted: deleted ? null : 'true'})},
-        deleted ? 'Hide deleted' : 'Show deleted',
-      ),
-      el('a', {class: 'button', href: href('history', {bucket, prefix: directory})}, 'History'),
-      el('a', {class: 'button', href: href('bucket', {bucket})}, 'Settings'),
+      exposure,
+      button('Refresh', refresh),
+      hasHistory &&
+        may('s3:ListBucket') &&
+        el(
+          'a',
+          {class: 'button', href: href('objects', {bucket, prefix, deleted: deleted ? null : 'true'})},
+          deleted ? 'Hide deleted' : 'Show deleted',
+        ),
+      hasHistory && may(HISTORY) && el('a', {class: 'button', href: href('history', {bucket, prefix})}, 'History'),
+      !isSnapshot &&
+        SETTINGS.some(action => may(action, bucket)) &&
+        el('a', {class: 'button', href: href('bucket', {bucket})}, 'Settings'),
     ),
     deleted ? deletedKeys(bucket, directory, prefix, signal) : '',
     el(
@@ -48,18 +61,23 @@ export async function objects(container, {bucket, prefix = '', deleted}, signal)
       el(
         'div',
         {class: 'row'},
-        search,
+        list.search,
         actions(
-          picker('Upload files', {multiple: true}, 'primary', bucket, directory),
-          picker('Upload directory', {webkitdirectory: true}, null, bucket, directory),
-          button('Create directory', () => createDirectory(bucket, directory)),
-          list.zip,
+          mayUpload && [
+            picker('Upload files', {multiple: true}, 'primary', bucket, directory),
+            picker('Upload directory', {webkitdirectory: true}, null, bucket, directory),
+            button('Create directory', () => createDirectory(bucket, directory)),
+          ],
+          may('s3:GetObject') && list.zip,
         ),
       ),
+      prefix !== directory &&
+        el('p', {class: 'quiet-text'}, `Names that start with "${visible(prefix.slice(directory.length))}"`),
       list.element,
+      mayUpload && el('p', {class: 'quiet-text'}, 'Drop files or directories on this page to upload them.'),
     ),
   );
-  acceptDrops(container, bucket, directory, signal);
+  acceptDrops(container, bucket, directory, mayUpload, signal);
   reloadAfterUploads(list, bucket, directory, signal);
 }
 
@@ -80,13 +98,17 @@ function picker(label, attributes, style, bucket, directory) {
   return [button(label, () => control.click(), {class: style}), control];
 }
 
-function acceptDrops(container, bucket, directory, signal) {
+function acceptDrops(container, bucket, directory, mayUpload, signal) {
   const on = (type, handle) =>
     document.addEventListener(
       type,
       event => {
         if (!event.dataTransfer.types.includes('Files')) return;
         event.preventDefault();
+        if (!mayUpload) {
+          event.dataTransfer.dropEffect = 'none';
+          return;
+        }
         container.classList.toggle('dropping', type === 'dragover');
         handle?.(event);
       },
@@ -141,15 +163,44 @@ async function createDirectory(bucket, directory) {
   if (prefix) go('objects', {bucket, prefix});
 }
 
-/** Returns the paged table. It holds one page of keys, and the tokens of the pages before it. */
-function keyList(bucket, prefix, signal, afterDeletion) {
+/** Returns the paged table and its filter. It holds one page of keys, and the cursors of the pages before it. */
+function keyList(view, signal) {
+  const {bucket, prefix} = view;
+  const reader = directoryReader(bucket, prefix, signal);
   const directory = directoryOf(prefix);
   const tokens = [null];
   const selected = new Set();
   const body = el('div');
   let rows = [];
-  let next = null;
-  let latest = 0;
+  let page = {};
+  let loading;
+  let typingTimer = 0;
+
+  const filter = input('filter', {
+    type: 'search',
+    value: view.filter,
+    placeholder: 'Filter by name',
+    'aria-label': 'Filter by name',
+    oninput: () => {
+      clearTimeout(typingTimer);
+      typingTimer = setTimeout(changeView, TYPING_MS);
+    },
+  });
+  const search = form(filter, null, () => {
+    clearTimeout(typingTimer);
+    if (filter.value.includes('/') || page.failure)
+      go('objects', {bucket, prefix: directory + filter.value, deleted: view.deleted});
+    else changeView();
+  });
+  search.classList.add('key-filter');
+
+  async function changeView(sort = view.sort) {
+    if (signal.aborted) return;
+    Object.assign(view, {filter: filter.value, sort});
+    history.replaceState(null, '', href('objects', view));
+    tokens.length = 1;
+    await show();
+  }
 
   const zip = el(
     'a',
@@ -159,8 +210,8 @@ function keyList(bucket, prefix, signal, afterDeletion) {
   const count = el('span', {class: 'quiet-text', role: 'status'});
   const turn = change => async () => {
     change();
-    await reload();
-    if (document.activeElement === document.body || document.activeElement.disabled) body.firstChild.focus();
+    await show();
+    if (document.activeElement === document.body || document.activeElement.disabled) body.lastChild.focus();
   };
   const previous = button(
     'Previous',
@@ -168,14 +219,14 @@ function keyList(bucket, prefix, signal, afterDeletion) {
   );
   const following = button(
     'Next',
-    turn(() => tokens.push(next)),
+    turn(() => tokens.push(page.next)),
   );
   const erase = button(
     'Delete selected',
     async () => {
       const chosen = isDirectory =>
-        rows.filter(row => selected.has(row.key) && row.isDirectory === isDirectory).map(row => row.key);
-      if (await remove(bucket, chosen(false), chosen(true))) await (afterDeletion || reload)();
+        rows.filter(row => selected.has(row.key) && Boolean(row.isDirectory) === isDirectory).map(row => row.key);
+      if (await remove(bucket, chosen(false), chosen(true))) await (view.deleted ? refresh : reload)();
     },
     {class: 'danger'},
   );
@@ -187,94 +238,122 @@ function keyList(bucket, prefix, signal, afterDeletion) {
   const toolbar = el('div', {class: 'row'}, actions(erase, count), actions(previous, following));
 
   function select(changed, checked) {
-    changed.forEach(row => (checked ? selected.add(row.key) : selected.delete(row.key)));
-    rows.forEach(row => (row.box.checked = selected.has(row.key)));
-    everything.checked = selected.size === rows.length;
+    const deletable = rows.filter(row => row.box);
+    changed.forEach(row => (checked && row.box ? selected.add(row.key) : selected.delete(row.key)));
+    deletable.forEach(row => (row.box.checked = selected.has(row.key)));
+    everything.checked = selected.size === deletable.length;
     everything.indeterminate = selected.size > 0 && !everything.checked;
+    everything.hidden = erase.hidden = !deletable.length;
     erase.disabled = !selected.size;
-    count.textContent = `Page ${number(tokens.length)}` + (selected.size ? `, ${selected.size} selected` : '');
+    const isPaged = tokens.length > 1 || page.next;
+    const total = isPaged ? page.total : rows.length;
+    count.textContent = [
+      isPaged && `Page ${number(tokens.length)}`,
+      total && plural(total, 'item'),
+      selected.size && `${selected.size} selected`,
+    ]
+      .filter(Boolean)
+      .join(', ');
   }
 
-  function toRow(entry, isDirectory) {
+  function toRow(entry) {
     const name = visible(entry.key.slice(directory.length));
-    const row = {...entry, isDirectory, name: name.trim() ? name : `"${name}"`};
-    row.box = el('input', {
-      type: 'checkbox',
-      'aria-label': 'Select ' + name,
-      onchange: () => select([row], row.box.checked),
-    });
+    const row = {...entry, name: name.trim() ? name : `"${name}"`};
+    row.box =
+      row.may('s3:DeleteObject') &&
+      el('input', {
+        type: 'checkbox',
+        'aria-label': 'Select ' + name,
+        onchange: () => select([row], row.box.checked),
+      });
     return row;
   }
 
-  const columns = [
+  function sortable(title, property, first = property) {
+    const sorted = {[property]: 'ascending', ['-' + property]: 'descending'}[view.sort];
+    const sort = async () => {
+      await changeView({ascending: '-' + property, descending: property}[sorted] ?? first);
+      if (document.activeElement === document.body) body.querySelector('[aria-sort] button')?.focus();
+    };
+    return {title: button(title, sort, {'aria-label': 'Sort by ' + title.toLowerCase()}), sorted};
+  }
+
+  const columns = () => [
     {title: everything, cell: row => row.box},
     {
-      title: 'Name',
+      ...sortable('Name', 'key'),
       cell: row =>
         el(
           'a',
           {
-            class: row.isDirectory ? 'object-key directory' : 'object-key',
+            class: row.isDirectory ? 'named object-key directory' : 'named object-key',
             href: row.isDirectory ? href('objects', {bucket, prefix: row.key}) : href('object', {bucket, key: row.key}),
           },
+          row.isDirectory ? icon('directory') : fileIcon(row.key),
           row.name,
         ),
     },
-    {title: 'Size', right: true, cell: row => !row.isDirectory && bytes(row.sizeBytes)},
-    {title: 'Modified', cell: row => !row.isDirectory && time(row.modifiedMs)},
-    {title: 'Class', cell: row => row.storageClass},
+    {
+      ...sortable('Size', 'sizeBytes', '-sizeBytes'),
+      right: true,
+      cell: row => !row.isDirectory && bytes(row.sizeBytes),
+    },
+    {...sortable('Modified', 'modifiedMs', '-modifiedMs'), cell: row => !row.isDirectory && localTime(row.modifiedMs)},
+    {...sortable('Class', 'storageClass'), cell: row => row.storageClass},
     {
       title: 'Download',
       unseen: true,
       right: true,
-      cell: row => !row.isDirectory && downloadLink({bucket, key: row.key}, {'aria-label': 'Download ' + row.name}),
+      cell: row =>
+        !row.isDirectory &&
+        row.may('s3:GetObject') &&
+        downloadLink({bucket, key: row.key}, {'aria-label': 'Download ' + row.name}),
     },
   ];
 
-  async function reload() {
-    const request = ++latest;
-    const page = await listObjects({
-      bucket,
-      prefix,
-      delimiter: '/',
-      token: tokens.at(-1),
-      limit: PAGE_KEYS,
-      signal,
-    }).catch(failure => ({failure, prefixes: [], objects: [], next: null}));
-    if (request !== latest) return;
-    // The directory's own marker is listed only if it has content.
-    const files = page.objects.filter(entry => entry.key !== directory || entry.sizeBytes > 0);
-    rows = [...page.prefixes.map(key => toRow({key}, true)), ...files.map(entry => toRow(entry, false))];
-    next = page.next;
+  function reload() {
+    reader.forget();
+    return show();
+  }
+
+  async function show() {
+    loading?.abort();
+    loading = new AbortController();
+    const current = AbortSignal.any([signal, loading.signal]);
+    body.setAttribute('aria-busy', 'true');
+    previous.disabled = following.disabled = true; // Their cursors may belong to another view.
+    const found = await reader.page(view, tokens.at(-1), current).catch(failure => ({failure, entries: []}));
+    const entries = await withPermissions(['s3:GetObject', 's3:DeleteObject'], bucket, found.entries, current);
+    if (current.aborted) return;
+    body.removeAttribute('aria-busy');
+    page = found;
+    rows = entries.map(toRow);
     const kept = rows.filter(row => selected.has(row.key));
     selected.clear();
     select(kept, true);
     previous.disabled = tokens.length === 1;
-    following.disabled = !next;
+    following.disabled = !page.next;
     previous.hidden = following.hidden = previous.disabled && following.disabled;
     toolbar.hidden = !rows.length && previous.hidden;
-    zip.hidden = !rows.length;
+    zip.hidden = !rows.length || Boolean(view.filter);
     body.replaceChildren(
-      page.failure
-        ? failureOf(page.failure, reload)
-        : rows.length
-          ? table('Keys', columns, rows)
-          : empty(
-              tokens.length > 1
-                ? 'There are no more keys.'
-                : prefix === directory
-                  ? 'Nothing is here yet. Drop files or directories on this page to upload them.'
-                  : 'No key starts with this prefix. The filter is case-sensitive.',
-            ),
+      page.caveat ? el('p', {class: 'reason', role: 'status'}, page.caveat) : '',
+      page.failure ? failureOf(page.failure, reload) : rows.length ? table('Keys', columns(), rows) : empty(whyEmpty()),
     );
   }
 
-  return {element: el('div', {}, toolbar, body), zip, reload};
+  function whyEmpty() {
+    if (view.filter.includes('/')) return 'Press Enter to open this path.';
+    if (tokens.length > 1) return 'There are no more keys.';
+    return view.filter || prefix !== directory ? 'No name matches.' : 'Nothing is here yet.';
+  }
+
+  return {element: el('div', {}, toolbar, body), search, zip, reload};
 }
 
 const failureOf = (failure, retry) =>
   failure.code === 'AccessDenied'
     ? empty(
-        'Your policies do not allow listing here. If you have access to a prefix, such as home/alice/, enter it as the filter.',
+        'Your policies do not allow listing here. If you have access to a prefix, such as home/alice/, type it in the filter and press Enter.',
       )
     : problem(failure, retry);

@@ -88,8 +88,8 @@ function layout(body, load) {
   return [legend(`${plural(total, 'chunk')} in ${plural(body.streams.length, 'stream')}.`), chunks, next];
 }
 
-export function layoutCard(target, signal) {
-  const load = async position => (await get('objects/layout', {...target, ...position}, signal)).body;
+export function layoutCard({bucket, key, version}, signal) {
+  const load = async position => (await get('objects/layout', {bucket, key, version, ...position}, signal)).body;
   return card(
     'Shard locations',
     lazy(async () => layout(await load({stream: 0, chunk: 0}), load)),

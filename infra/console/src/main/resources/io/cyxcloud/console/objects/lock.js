@@ -32,6 +32,7 @@ function editRetention(target, mode, untilMs) {
     ),
     field('Retain until (UTC)', input('until', {type: 'datetime-local', step: 1, value: shownDate})),
     mode === 'GOVERNANCE' &&
+      target.may('s3:BypassGovernanceRetention') &&
       field('Bypass governance', input('bypass', {type: 'checkbox'}), 'Needed to shorten or remove the retention.'),
   ];
   return dialog({
@@ -97,7 +98,8 @@ export function lockCard(target) {
         ['Retention', mode ? `${mode.toLowerCase()} until ${time(untilMs)}` : 'none'],
         text(root, 'EventHold') === 'ON' && ['Event hold', 'on'],
       ]),
-      change('Edit retention', retention, () => editRetention(target, mode, untilMs)),
+      target.may('s3:PutObjectRetention') &&
+        change('Edit retention', retention, () => editRetention(target, mode, untilMs)),
     ];
   });
   const hold = ifAllowed('the legal hold', async () => {
@@ -106,7 +108,8 @@ export function lockCard(target) {
     const held = text(root, 'Status') === 'ON';
     return [
       pairs([['Legal hold', held ? 'on' : 'off']]),
-      change(held ? 'Release legal hold' : 'Place legal hold', hold, () => toggleHold(target, held)),
+      target.may('s3:PutObjectLegalHold') &&
+        change(held ? 'Release legal hold' : 'Place legal hold', hold, () => toggleHold(target, held)),
     ];
   });
   return card('Object Lock', el('div', {class: 'lock-parts'}, retention, hold));

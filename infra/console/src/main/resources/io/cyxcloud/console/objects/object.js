@@ -1,5 +1,6 @@
 // The page of one object or version.
-import {bytes, can, card, el, go, href, number, post, problem, time} from '../page.js';
+import {bytes, card, el, go, href, localTime, number, post, problem, time} from '../page.js';
+import {HISTORY, permissions} from '../permissions.js';
 import {s3} from '../s3.js';
 import {button, copyable, dialog, empty, field, heading, pairs, select, styleSheet} from '../ui.js';
 import {layoutCard} from './layout.js';
@@ -16,6 +17,21 @@ const LIFETIMES = [
   ['86400', '1 day'],
   ['604800', '7 days'],
 ];
+const ACTIONS = [
+  HISTORY,
+  's3:GetObjectVersion',
+  's3:PutObject',
+  's3:DeleteObject',
+  's3:DeleteObjectVersion',
+  's3:PutObjectTagging',
+  's3:PutObjectVersionTagging',
+  's3:PutObjectRetention',
+  's3:PutObjectLegalHold',
+  's3:BypassGovernanceRetention',
+  'createShareLink',
+  'getKeyHistory',
+  'getObjectLayout',
+];
 const CHECKSUM_PREFIX = 'x-amz-checksum-';
 
 /** A response to HEAD has no body that could explain its status. */
@@ -29,15 +45,19 @@ const HEAD_FAILURES = {
 export async function object(container, {bucket, key, version: named}, signal) {
   if (!bucket || !key) return go('objects', {bucket});
   const version = named || undefined;
-  const target = {bucket, key, version};
-  const [{headers: head, failure}] = await Promise.all([
+  const [{headers: head, failure}, may] = await Promise.all([
     s3('HEAD', {bucket, key, query: {versionId: version}, headers: {'x-amz-checksum-mode': 'ENABLED'}, signal}).catch(
       cause => ({failure: cause}),
     ),
+    permissions(ACTIONS, [`${bucket}/${key}`, bucket], signal),
     styleSheet('objects/objects.css'),
   ]);
+  const target = {bucket, key, version, may};
   const title = visible(key.slice(directoryOf(key).length).trim() || key);
-  const history = el('a', {class: 'button', href: href('history', {bucket, key})}, 'History');
+  const history =
+    may(HISTORY) &&
+    may('getKeyHistory', bucket) &&
+    el('a', {class: 'button', href: href('history', {bucket, key})}, 'History');
   container.classList.add('object');
   if (failure) {
     const reason = HEAD_FAILURES[failure.status];
@@ -57,11 +77,11 @@ export async function object(container, {bucket, key, version: named}, signal) {
     heading(
       title,
       downloadLink(target, {class: 'button primary'}),
-      button('Share', () => share(target)),
+      may('createShareLink') && button('Share', () => share(target)),
       history,
       version
         ? el('a', {class: 'button', href: href('object', {bucket, key})}, 'Current version')
-        : button('Delete', erase, {class: 'danger'}),
+        : may('s3:DeleteObject') && button('Delete', erase, {class: 'danger'}),
     ),
     el(
       'div',
@@ -71,7 +91,7 @@ export async function object(container, {bucket, key, version: named}, signal) {
         {},
         previewCard(target, head, signal),
         versionsCard(target),
-        can('getObjectLayout') && layoutCard(target, signal),
+        may('getObjectLayout') && layoutCard(target, signal),
       ),
       el('div', {}, detailsCard(key, head), metadataCard(target, head), tagsCard(target), lockCard(target)),
     ),
@@ -86,7 +106,7 @@ function detailsCard(key, head) {
     pairs([
       ['Key', el('span', {class: 'object-key'}, visible(key))],
       ['Size', bytes(sizeBytes) + (sizeBytes < 1024 ? '' : ` (${number(sizeBytes)} bytes)`)],
-      ['Modified', time(Date.parse(head.get('last-modified')))],
+      ['Modified', localTime(Date.parse(head.get('last-modified')))],
       ['Class', head.get('x-amz-storage-class') ?? 'STANDARD'],
       optional('Version', 'x-amz-version-id'),
       optional('ETag', 'etag'),

@@ -84,7 +84,11 @@ export function tagsCard(target) {
       text(tag, 'Key'),
       text(tag, 'Value'),
     ]);
-    return [tags.length ? pairs(tags) : note('This object has no tags.'), button('Edit tags', () => edit(tags))];
+    return [
+      tags.length ? pairs(tags) : note('This object has no tags.'),
+      target.may(target.version ? 's3:PutObjectVersionTagging' : 's3:PutObjectTagging') &&
+        button('Edit tags', () => edit(tags)),
+    ];
   });
   return card('Tags', body);
 }
@@ -151,6 +155,7 @@ export function metadataCard(target, head) {
   return card(
     'Metadata',
     pairs([...system, ...user]),
-    obstacle ? note(obstacle) : button('Edit metadata', () => editMetadata(target, head, user)),
+    target.may('s3:PutObject') &&
+      (obstacle ? note(obstacle) : button('Edit metadata', () => editMetadata(target, head, user))),
   );
 }

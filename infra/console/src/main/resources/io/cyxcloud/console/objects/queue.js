@@ -12,7 +12,7 @@ export const uploads = {
   canceled: new Set(),
 };
 
-/** Emits `change` for all progress, and `stored` with the upload as its detail. */
+/** Emits `change` for all progress, `queued` for new files, and `stored` with the upload as its detail. */
 export const uploadEvents = new EventTarget();
 
 const all = () => Object.values(uploads).flatMap(set => [...set]);
@@ -62,6 +62,7 @@ export function enqueue(bucket, prefix, files) {
     // Uploading a directory again is no reason to ask about its empty marker object.
     move({bucket, key: prefix + path, path, file, sentBytes: 0, replace: path.endsWith('/')}, 'waiting');
   }
+  uploadEvents.dispatchEvent(new Event('queued'));
   startWaiting();
 }
 

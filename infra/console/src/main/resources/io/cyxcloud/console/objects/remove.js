@@ -1,6 +1,7 @@
 // The dialogs of a deletion: confirmation, progress, and the keys that failed.
 import {undelete} from '../history/undelete.js';
 import {el, explain, get, number, plural} from '../page.js';
+import {nameIn, permissions, UNDELETE} from '../permissions.js';
 import {confirm, dialog, table, toast} from '../ui.js';
 import {deleteAll} from './deletion.js';
 import {visible} from './names.js';
@@ -48,7 +49,10 @@ const serverMs = async () => (await get('history/window').catch(() => null))?.no
 async function prepareUndo(bucket, keys, prefixes, sinceMs) {
   const untilMs = sinceMs && (await serverMs());
   const scope = keys.length === 1 && !prefixes.length ? {key: keys[0]} : {prefix: commonPrefix([...keys, ...prefixes])};
-  return untilMs && (() => undelete({bucket, ...scope, sinceMs, untilMs}));
+  const may = await permissions([UNDELETE, 'undelete'], [nameIn(bucket, scope), bucket]);
+  return untilMs && may(UNDELETE) && may('undelete', bucket)
+    ? () => undelete({bucket, ...scope, sinceMs, untilMs})
+    : null;
 }
 
 /** Asks, then deletes keys and prefixes. Returns the number of deleted objects. Closing the dialog stops the deletion. */

@@ -1,4 +1,4 @@
-// The upload panel. It is outside the page, so it stays during navigation.
+// The upload panel. It is below the page. On navigation it shrinks to one line, or closes if nothing is left to do.
 import {bytes, el, number, plural} from '../page.js';
 import {actions, button} from '../ui.js';
 import {visible} from './names.js';
@@ -19,10 +19,11 @@ const controls = [
   [button('Cancel all', () => cancel(unfinished())), isBusy],
   [button('Close uploads', clear), () => !isBusy() && !uploads.exists.size],
 ];
+const files = el('details', {}, el('summary', {}, summary), list);
 const tray = el(
   'section',
   {id: 'uploads', 'aria-label': 'Uploads'},
-  el('details', {open: true}, el('summary', {}, summary), list),
+  files,
   bar,
   detail,
   actions(controls.map(([control]) => control)),
@@ -94,3 +95,8 @@ function render() {
 }
 
 uploadEvents.addEventListener('change', () => (timer ||= setTimeout(render, RENDER_MS)));
+uploadEvents.addEventListener('queued', () => (files.open = true));
+window.addEventListener('hashchange', () => {
+  files.open = false;
+  if (!isBusy() && !uploads.exists.size && !uploads.failed.size) clear();
+});

@@ -1,5 +1,5 @@
 // The card that lists the versions of a key.
-import {bytes, card, el, go, href, time} from '../page.js';
+import {bytes, card, el, go, href, localTime, time} from '../page.js';
 import {s3, s3Xml} from '../s3.js';
 import {actions, button, confirm, table, toast} from '../ui.js';
 import {listVersions} from './listing.js';
@@ -39,18 +39,18 @@ async function restoreVersion({bucket, key}, {id, sizeBytes, modifiedMs}) {
   go('object', {bucket, key});
 }
 
-export function versionsCard({bucket, key, version}) {
+export function versionsCard({bucket, key, version, may}) {
   const markers = [null];
   const columns = [
     {
       title: 'Modified',
       cell: row =>
-        row.deleteMarker
-          ? time(row.modifiedMs)
+        row.deleteMarker || !may('s3:GetObjectVersion')
+          ? localTime(row.modifiedMs)
           : el(
               'a',
               {href: href('object', {bucket, key, version: row.id}), 'aria-current': row.id === version && 'true'},
-              time(row.modifiedMs),
+              localTime(row.modifiedMs),
             ),
     },
     {
@@ -67,14 +67,17 @@ export function versionsCard({bucket, key, version}) {
       cell: row =>
         actions(
           !row.deleteMarker &&
+            may('s3:GetObjectVersion') &&
             downloadLink({bucket, key, version: row.id}, {'aria-label': 'Download version ' + row.id}),
           !row.deleteMarker &&
             !row.latest &&
+            may(['s3:GetObjectVersion', 's3:PutObject']) &&
             button('Restore', () => restoreVersion({bucket, key}, row), {'aria-label': 'Restore version ' + row.id}),
-          button('Delete', () => deleteVersion({bucket, key}, row), {
-            class: 'danger',
-            'aria-label': 'Delete version ' + row.id,
-          }),
+          may('s3:DeleteObjectVersion') &&
+            button('Delete', () => deleteVersion({bucket, key}, row), {
+              class: 'danger',
+              'aria-label': 'Delete version ' + row.id,
+            }),
         ),
     },
   ];
