@@ -48,9 +48,10 @@ async function bucketOf(count) {
 // Runs in the page, and returns the milliseconds from the navigation until 100 rows are laid out.
 async function timeFirstPage(bucket) {
   const startMs = performance.now();
+  const before = document.querySelector('main > div');
   await new Promise((resolve, reject) => {
     new MutationObserver((_, observer) => {
-      if (document.querySelector('main > [aria-busy]')) return;
+      if (before.isConnected || document.querySelector('main > [aria-busy]')) return;
       observer.disconnect();
       const complete =
         document.querySelector('h1').textContent === bucket && document.querySelectorAll('tbody tr').length === 100;
