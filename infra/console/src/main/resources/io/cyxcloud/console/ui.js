@@ -89,12 +89,12 @@ export function toast(textOrFailure, undo) {
   };
   const notice = el(
     'div',
-    {class: failed ? 'toast bad' : 'toast'},
+    {class: failed ? 'toast bad' : 'toast', tabindex: 0},
     failed ? explain(textOrFailure) : textOrFailure,
     undo && button('Undo', undoOnce),
     failed && el('button', {type: 'button', onclick: () => notice.remove()}, 'Dismiss'),
   );
-  for (const earlier of document.querySelectorAll('.toast.bad')) if (earlier.isEqualNode(notice)) earlier.remove();
+  for (const earlier of document.querySelectorAll('.toast')) if (!undo && earlier.isEqualNode(notice)) earlier.remove();
   document.getElementById('toasts').prepend(notice);
   // The caller may be about to open the page that the failure belongs to.
   if (failed) setTimeout(() => (notice.page = location.hash));
