@@ -48,9 +48,10 @@ async function bucketOf(count) {
 // Runs in the page, and returns the milliseconds from the navigation until 100 rows are laid out.
 async function timeFirstPage(bucket) {
   const startMs = performance.now();
+  const before = document.querySelector('main > div');
   await new Promise((resolve, reject) => {
     new MutationObserver((_, observer) => {
-      if (document.querySelector('main > [aria-busy]')) return;
+      if (before.isConnected || document.querySelector('main > [aria-busy]')) return;
       observer.disconnect();
       const complete =
         document.querySelector('h1').textContent === bucket && document.querySelectorAll('tbody tr').length === 100;
@@ -71,7 +72,7 @@ test(`the first page of ${MANY_KEYS} keys costs as much as that of 100`, async t
     const requests = [];
     tab.page.on(
       'request',
-      request => request.url().includes(buckets[1]) && requests.push(new URL(request.url()).searchParams),
+      request => request.url().includes('_bucket=' + buckets[1]) && requests.push(new URL(request.url()).searchParams),
     );
     const times = [[], []];
     for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
