@@ -68,7 +68,7 @@ public final class IdentityLimits {
                         "a secret must have 8 to 128 printable ASCII characters, without spaces");
     }
 
-/** Returns why a role cannot have this session limit, if it cannot. */
+    /** Returns why a role cannot have this session limit, if it cannot. */
     public static Optional<String> roleSecondsProblem(int seconds) {
         return seconds >= ROLE_SECONDS_DEFAULT && seconds <= ROLE_SECONDS_MAX
                 ? Optional.empty()

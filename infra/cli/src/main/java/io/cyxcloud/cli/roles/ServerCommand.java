@@ -280,7 +280,7 @@ public final class ServerCommand implements Callable<Integer> {
                 });
         lines.add("credentials in " + machine.credentialsFile());
         machine.authorityFile().ifPresent(file -> lines.add("clients must trust " + file));
-lines.add("details     in " + logFile);
+        lines.add("details     in " + logFile);
         lines.add("budget      " + machine.memory());
         lines.addAll(machine.status(ClusterStatusReader.PATIENCE).summary());
         return String.join("\n  ", lines);

@@ -348,7 +348,8 @@ public record CyxConfig(
                             "accept uploads with a public canned ACL, such as public-read, and keep the objects private, as MinIO does")
                     @Default("false")
                     boolean ignorePublicAcls,
-            @Doc("PEM file with the endpoint's TLS certificate chain, or self-signed (server only); empty: plain HTTP")
+            @Doc(
+                            "PEM file with the endpoint's TLS certificate chain, or self-signed (server only); empty: plain HTTP")
                     @Default("")
                     String tlsCertificate,
             @Doc("PEM file with the certificate's private key, unencrypted") @Default("")

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The kinds of data directory, and the check that keeps this software from misreading or deleting
  * data in another format. Blocking and thread-safe.
  *
- * <p>A directory's format is recorded in the name of an empty file, such as {@code disk-format-13},
+ * <p>A directory's format is recorded in the name of an empty file, such as {@code disk-format-14},
  * so that there is no content to tear or corrupt. Format 1 had no such file.
  */
 public enum DataFormat {
@@ -25,7 +25,7 @@ public enum DataFormat {
     REPAIR("cyx-repair");
 
     /** Raise this when stored data changes in a way that schema resolution cannot bridge. */
-    public static final int VERSION = 13;
+    public static final int VERSION = 14;
 
     /** An entry that every used directory of this kind has. */
     private final String dataEntry;

@@ -1,7 +1,5 @@
 package io.cyxcloud.tools.migration;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Endpoint;

@@ -238,7 +238,7 @@ public record RequestAuthorizer(
                 policies, sender, head, peer, regions, laterMs, staleOk, onEvaluation);
     }
 
-/** Returns whether {@link PossibleRequests#mayAllow} holds. This authorizes nothing. */
+    /** Returns whether {@link PossibleRequests#mayAllow} holds. This authorizes nothing. */
     public boolean offers(BucketRow bucket, RequiredPermission permission) {
         Requester requester = requester();
         return PossibleRequests.mayAllow(

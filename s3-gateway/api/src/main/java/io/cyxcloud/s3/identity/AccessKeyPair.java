@@ -4,7 +4,6 @@ import io.cyxcloud.events.identity.IdentityLimits;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** A randomly generated access key (100 bits) and its secret (238 bits). */
 public record AccessKeyPair(String accessKey, String secret) {
@@ -17,7 +16,9 @@ public record AccessKeyPair(String accessKey, String secret) {
 
     /** Throws {@link IllegalArgumentException} unless a user may choose this pair. */
     public static void requireValid(String accessKey, String secret) {
-        Optional<String> problem = IdentityLimits.accessKeyProblem(accessKey).or(() -> IdentityLimits.secretProblem(secret));
+        Optional<String> problem =
+                IdentityLimits.accessKeyProblem(accessKey)
+                        .or(() -> IdentityLimits.secretProblem(secret));
         if (problem.isPresent()) {
             throw new IllegalArgumentException(problem.get());
         }

@@ -66,15 +66,14 @@ public final class CanonicalSettings {
 
     /** Returns whether two policies differ only in their Id, order and white space. */
     public static boolean isSamePolicy(String wanted, @Nullable String found) throws IOException {
-        return found != null
-                && withoutId(wanted).equals(withoutId(found));
-}
+        return found != null && withoutId(wanted).equals(withoutId(found));
+    }
 
-/** A policy that mc has created here has its original in the Id. */
-private static String withoutId(String document) throws IOException {
-JsonNode policy = Json.MAPPER.readTree(document);
-return of(policy instanceof ObjectNode one ? one.<JsonNode>without("Id") : policy);
-}
+    /** A policy that mc has created here has its original in the Id. */
+    private static String withoutId(String document) throws IOException {
+        JsonNode policy = Json.MAPPER.readTree(document);
+        return of(policy instanceof ObjectNode one ? one.<JsonNode>without("Id") : policy);
+    }
 
     /** Returns a policy with sorted lists, because MinIO's order changes between requests. */
     public static String of(JsonNode node) {

@@ -38,7 +38,7 @@ public record StepManifest(
         Map<String, List<Long>> startOffsets,
         Map<String, List<Long>> endOffsets) {
     /** The format that this version writes and reads. */
-    public static final int FORMAT = 13;
+    public static final int FORMAT = 14;
 
     public StepManifest {
         startOffsets = new TreeMap<>(startOffsets);

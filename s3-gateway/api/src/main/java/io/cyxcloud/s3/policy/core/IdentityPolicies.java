@@ -39,7 +39,11 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     public IdentityPolicies withSessionPolicy(String document) {
         return document.isEmpty()
                 ? this
-                : restrictedBy(List.of(Statement.named("the session policy", IdentityPolicyParser.parse(document))));
+                : restrictedBy(
+                        List.of(
+                                Statement.named(
+                                        "the session policy",
+                                        IdentityPolicyParser.parse(document))));
     }
 
     /** Returns these policies without any IAM, STS or admin action. */

@@ -134,8 +134,8 @@ public final class IdentityPolicyStore {
         List<String> attached = new ArrayList<>(entity.attached());
         for (String name : entity.groups()) {
             EntityRow group = rows.get(Entity.group(name));
-if (group != null && !group.labels().disabled()) {
-addInline(group, name, inline);
+            if (group != null && !group.labels().disabled()) {
+                addInline(group, name, inline);
                 attached.addAll(group.attached());
             }
         }
