@@ -35,7 +35,9 @@ public final class TrafficWindow {
     public synchronized void add(AccessRecord request) {
         RequestTotals one = RequestTotals.of(request);
         totals = totals.plus(one);
-        latencies.record(TimeUnit.MICROSECONDS.toNanos(request.durationUs()));
+        if (!request.operation().startsWith("listen_")) { // These last as long as the client likes.
+            latencies.record(TimeUnit.MICROSECONDS.toNanos(request.durationUs()));
+        }
         if (request.user().isEmpty()) {
             return;
         }
