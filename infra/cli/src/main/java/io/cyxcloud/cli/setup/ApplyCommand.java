@@ -3,6 +3,7 @@ package io.cyxcloud.cli.setup;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.setup.Setup;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
@@ -72,8 +73,6 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private static String summary(String verb, int count) {
-        return count == 0
-                ? "No changes."
-                : verb + " " + count + (count == 1 ? " change." : " changes.");
+        return count == 0 ? "No changes." : verb + " " + Plural.of(count, "change") + ".";
     }
 }

@@ -25,4 +25,8 @@ final class IamException extends RuntimeException {
     String denial() {
         return denial;
     }
+
+    IamException withAdvice(String advice) {
+        return new IamException(error, getMessage() + ". " + advice, denial);
+    }
 }

@@ -104,10 +104,10 @@ final class StsSessions {
                 request.find(call.directory(), call.account())
                         .filter(row -> caller.root() || trusts(row, call))
                         .orElseThrow(() ->
-                                IamError.ACCESS_DENIED.failure(
-                                        call.unauthorized(request.arn()).getMessage()
-                                                + ". The role must exist and trust you. "
-                                                + AssumeRoleRequest.WITHOUT_ROLE));
+                                call.unauthorized(request.arn())
+                                        .withAdvice(
+                                                "The role must exist and trust you. "
+                                                        + AssumeRoleRequest.WITHOUT_ROLE));
         Session callerSession = caller.session();
         // AWS's limit for role chaining
         int secondsMax = callerSession == null ? role.sessionSecondsMax() : ROLE_SECONDS_DEFAULT;

@@ -22,7 +22,9 @@ public record IdentityPolicies(List<Statement> statements, List<List<Statement>>
     public static final IdentityPolicies ALL =
             new IdentityPolicies(allow("*", "cyx:*", "admin:*"), List.of());
 
-    private static final List<Statement> S3_ONLY = allow("s3:*", "cyx:*");
+    private static final List<Statement> S3_ONLY =
+            Statement.named(
+                    "the built-in policy for sessions without a role", allow("s3:*", "cyx:*"));
     private static final String ALL_ACCOUNTS =
             AdminActions.ACCESS_ALL_ACCOUNTS.toLowerCase(Locale.ROOT);
 
