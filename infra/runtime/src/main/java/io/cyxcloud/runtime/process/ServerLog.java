@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -28,8 +27,7 @@ import org.slf4j.MarkerFactory;
  * Only this class's own thread touches the file, so a disk that hangs blocks no caller. While the
  * queue is full, or once the file has failed, all messages go to standard error. Thread-safe.
  */
-public final class ServerLog extends UnsynchronizedAppenderBase<ILoggingEvent>
-        implements AutoCloseable {
+public final class ServerLog implements AutoCloseable {
     /** Names the file; {@code -} stands for standard error. */
     public static final String VARIABLE = "CYXCLOUD_SERVER_LOG";
 
@@ -44,19 +42,29 @@ public final class ServerLog extends UnsynchronizedAppenderBase<ILoggingEvent>
     private final BackgroundThread writer = new BackgroundThread("server-log");
     private final Logger root;
     private final String target;
-    private final @Nullable Appender<ILoggingEvent> terminal;
+    private final Optional<Appender<ILoggingEvent>> terminal;
     private volatile boolean hasFailed;
 
     ServerLog(Logger root, String target) {
         this.root = root;
         this.target = target;
         // An operator's own configuration of Logback has no such appender, and stays as it is.
-        this.terminal = target.equals("-") ? null : root.getAppender("ERR");
-        if (terminal != null) {
-            setContext(root.getLoggerContext());
-            start();
-            root.addAppender(this);
-            root.detachAppender(terminal);
+        this.terminal =
+                target.equals("-")
+                        ? Optional.empty()
+                        : Optional.ofNullable(root.getAppender("ERR"));
+        if (terminal.isPresent()) {
+            var appender =
+                    new UnsynchronizedAppenderBase<ILoggingEvent>() {
+                        @Override
+                        protected void append(ILoggingEvent event) {
+                            enqueue(event);
+                        }
+                    };
+            appender.setContext(root.getLoggerContext());
+            appender.start();
+            root.addAppender(appender);
+            root.detachAppender(terminal.get());
         }
     }
 
@@ -69,7 +77,7 @@ public final class ServerLog extends UnsynchronizedAppenderBase<ILoggingEvent>
 
     /** Starts to write, and returns the file, if there is one. Call it once. Does not block. */
     public Optional<Path> open(Path defaultFile) {
-        if (terminal == null) {
+        if (terminal.isEmpty()) {
             return Optional.empty();
         }
         Path file = target.isEmpty() ? defaultFile : Path.of(target).toAbsolutePath();
@@ -77,14 +85,13 @@ public final class ServerLog extends UnsynchronizedAppenderBase<ILoggingEvent>
         return Optional.of(file);
     }
 
-    @Override
-    protected void append(ILoggingEvent event) {
+    private void enqueue(ILoggingEvent event) {
         event.prepareForDeferredProcessing();
         if (hasFailed
                 || !queue.offer(event)
                 || event.getLevel().isGreaterOrEqual(Level.WARN)
                 || List.of(PROGRESS).equals(event.getMarkerList())) {
-            requireNonNull(terminal).doAppend(event);
+            terminal.orElseThrow().doAppend(event);
         }
     }
 
