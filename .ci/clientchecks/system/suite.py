@@ -27,7 +27,7 @@ CLIENTS = {
 CONCURRENT = {"system-aws", "system-boto3", "s3cmd", "system-rclone", "restic", "s3fs-fuse"}
 CONCURRENCY = 3
 # The conda environment of each client that needs one.
-ENVIRONMENTS = {"analysts": "analysts", "migration": "sources", "model": "sources"}
+ENVIRONMENTS = {"analysts": "analysts", "migration": "sources", "model": "sources", "parity": "minio-py"}
 
 
 def run_clients(names, route, work):

@@ -137,6 +137,14 @@ class MinioExtensionsTest {
                 .contains("needs NoncurrentDays");
     }
 
+    @ParameterizedTest
+    @CsvSource({"PUT /bucket,200,409", "DELETE /bucket?replication,204,200"})
+    void minioClientsGetTheStatusThatTheyExpect(String line, int standard, int minio) {
+        assertThat(http.signed(line, "").status()).isEqualTo(standard);
+        assertThat(http.signed(line, "", "user-agent: MinIO (linux; amd64) minio-go/v7").status())
+                .isEqualTo(minio);
+    }
+
     @Test
     void forceDeletesNoObjects() {
         http.signed("PUT /bucket/k", "");

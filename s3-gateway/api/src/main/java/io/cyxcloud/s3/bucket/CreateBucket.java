@@ -173,9 +173,12 @@ public final class CreateBucket implements OperationHandler {
                         && metadata.setting(name, BucketSetting.TAGGING)
                                 .filter(stored -> stored.document().equals(requested.tags))
                                 .isEmpty();
+        // scripts for MinIO take a success to mean that the bucket is new
+        boolean isLenient =
+                regions.own().equals(LENIENT_REGION) && !call.head().isFromMinioClient();
         // the existing bucket may lack object lock, which is irreversible and not enabled
         // implicitly
-        if (requested.locked || lacksTags || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
+        if (requested.locked || lacksTags || isElsewhere || !isLenient) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.failure().with("BucketName", name);
         }
     }

@@ -27,16 +27,19 @@ import java.util.Optional;
 public final class ReplicationConfiguration implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
-        return new BucketSettingHandler(
-                        BucketSetting.REPLICATION,
-                        document -> checked(call, document),
-                        _ -> {
-                            throw S3Error.NO_SUCH_REPLICATION_CONFIGURATION
-                                    .failure()
-                                    .with("BucketName", call.bucketName());
-                        },
-                        200)
-                .handle(call);
+        Reply reply =
+                new BucketSettingHandler(
+                                BucketSetting.REPLICATION,
+                                document -> checked(call, document),
+                                _ -> {
+                                    throw S3Error.NO_SUCH_REPLICATION_CONFIGURATION
+                                            .failure()
+                                            .with("BucketName", call.bucketName());
+                                },
+                                200)
+                        .handle(call);
+        // minio-go reports S3's 204 for a deletion as a failure
+        return call.head().isFromMinioClient() ? reply.withStatus(200) : reply;
     }
 
     /** Returns the permissions that a client would need to copy what replication sends. */

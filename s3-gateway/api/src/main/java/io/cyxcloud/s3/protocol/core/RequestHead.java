@@ -18,4 +18,9 @@ public record RequestHead(String method, String rawPath, Query query, Headers he
     public String path() {
         return UriCodec.decode(rawPath);
     }
+
+    /** Whether mc or one of MinIO's SDKs claims to be the sender. Never use it to authorize. */
+    public boolean isFromMinioClient() {
+        return String.valueOf(headers.first("user-agent")).startsWith("MinIO (");
+    }
 }
