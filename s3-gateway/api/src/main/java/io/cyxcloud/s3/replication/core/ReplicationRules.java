@@ -102,7 +102,8 @@ public record ReplicationRules(String bucket, List<Rule> enabled) {
     private static Rule rule(XmlElement rule) {
         XmlElement filter = rule.child("Filter");
         if (filter != null && (rule.child("Prefix") != null || filter.children().size() > 1)) {
-            throw S3Error.MALFORMED_XML.failure();
+            throw S3Error.MALFORMED_XML.failure(
+                    "A rule has either a Prefix, or a Filter with one element. In place of 'mc replicate', use 'cyxcloud replication'.");
         }
         XmlElement conditions =
                 filter == null ? rule : Objects.requireNonNullElse(filter.child("And"), filter);
