@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param annotation the annotation for an event about one; otherwise null
  * @param origin the cause of the event
  * @param minioMetadata see {@link #minioMetadata(Map, Map)}; null unless the message has MinIO's
- *     form
+ *     form, and empty in the log
  */
 public record ObjectNotification(
         String target,
@@ -67,5 +67,26 @@ public record ObjectNotification(
                                 .replaceAll(first -> first.group().toUpperCase(Locale.ROOT)),
                         value));
         return all;
+    }
+
+    public ObjectNotification withMinioMetadata(Map<String, String> value) {
+        return new ObjectNotification(
+                target,
+                rule,
+                event,
+                bucket,
+                owner,
+                key,
+                version,
+                sizeBytes,
+                etag,
+                sequencer,
+                atMs,
+                upload,
+                partNumber,
+                storageClass,
+                annotation,
+                origin,
+                value);
     }
 }

@@ -2,11 +2,17 @@ package io.cyxcloud.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.notification.EventType;
+import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.http.Probes;
+import io.cyxcloud.s3.notification.TargetMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -155,5 +161,41 @@ class MinioExtensionsTest {
         assertThat(String.join(" ", echoed))
                 .contains("x-amz-request-id", "x-amz-id-2", "x-amz-restore");
         assertThat(http.signed("PUT /bucket/k", "new", echoed).body()).isEmpty();
+    }
+
+    @Test
+    void aMessageHasTheMetadataOfItsOwnWriteAndAccount() throws IOException {
+        Metadata metadata = gateway.placement().metadata();
+        http.signed("PUT /bucket/k", "", "x-amz-meta-of: first");
+        var bucket = metadata.bucket("bucket").orElseThrow();
+        var row = metadata.object(bucket.bucket(), "k").orElseThrow();
+        http.signed("PUT /bucket/k", "", "x-amz-meta-of: second");
+        Function<String, ObjectNotification> event =
+                owner ->
+                        new ObjectNotification(
+                                "hook",
+                                "1",
+                                EventType.OBJECT_CREATED_PUT,
+                                "bucket",
+                                owner,
+                                "k",
+                                row.name().text(),
+                                0L,
+                                row.version().etag(),
+                                0,
+                                row.sinceMs(),
+                                null,
+                                null,
+                                null,
+                                null,
+                                RequestOrigin.UNKNOWN,
+                                Map.of());
+        var messages = new TargetMessages(metadata, "us-east-1");
+
+        assertThat(messages.format(event.apply(bucket.owner())))
+                .contains("\"X-Amz-Meta-Of\":\"first\"");
+        assertThat(messages.format(event.apply("earlier owner")))
+                .contains("EventName")
+                .doesNotContain("userMetadata");
     }
 }

@@ -11,6 +11,7 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.notification.NotificationService;
 import io.cyxcloud.s3.notification.TargetAddress;
+import io.cyxcloud.s3.notification.TargetMessages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -34,14 +35,15 @@ final class NotificationsRole {
                         new NotificationService(
                                 name -> Optional.ofNullable(targets.get(name)),
                                 context.history(),
-                                config.gateway().region()))
+                                new TargetMessages(
+                                        context.metadata(config), config.gateway().region())))
                 .serve(targets.keySet());
         parts.add(
                 context.healthChecks().register(RoleKind.NOTIFICATIONS.command(), Optional::empty));
         return parts;
     }
 
-    /** Starts the delivery to managed targets. It needs metadata and keys, so workers do it. */
+    /** Starts the delivery to managed targets. It needs the keys, so workers do it. */
     static void startManaged(AdminCluster cluster, CloseableStack parts)
             throws IOException, InterruptedException {
         var managed = new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets());
@@ -51,7 +53,8 @@ final class NotificationsRole {
                         new NotificationService(
                                 managed::find,
                                 cluster.context().history(),
-                                cluster.config().gateway().region()));
+                                new TargetMessages(
+                                        cluster.metadata(), cluster.config().gateway().region())));
         parts.add(
                 new PollLoop(
                         "notification targets",

@@ -61,9 +61,6 @@ public record LoggedChange(
                 null,
                 null,
                 origin,
-                withMetadata
-                        ? ObjectNotification.minioMetadata(
-                                attributes.headers(), attributes.userMetadata())
-                        : Map.of());
+                withMetadata ? TargetMessages.shown(attributes) : Map.of());
     }
 }

@@ -2,7 +2,6 @@ package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.ObjectNotification;
-import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,17 +25,21 @@ final class NotificationDeliverer implements AutoCloseable {
     /** The maximum number of keys that are delivered concurrently. */
     private static final int CONCURRENT_KEYS_MAX = 16;
 
+    interface Formatter {
+        String format(ObjectNotification notification) throws IOException;
+    }
+
     private record Key(String bucket, String key) {}
 
     private final NotificationSink target;
-    private final String region;
+    private final Formatter messages;
     private final RestartBackoff backoff;
     private final ExecutorService executor =
             Executors.newFixedThreadPool(CONCURRENT_KEYS_MAX, Thread.ofVirtual().factory());
 
-    NotificationDeliverer(NotificationSink target, String region, RestartBackoff backoff) {
+    NotificationDeliverer(NotificationSink target, Formatter messages, RestartBackoff backoff) {
         this.target = target;
-        this.region = region;
+        this.messages = messages;
         this.backoff = backoff;
     }
 
@@ -85,9 +88,7 @@ final class NotificationDeliverer implements AutoCloseable {
             throws InterruptedException {
         for (var next = queue.peek(); next != null && failure.get() == null; next = queue.peek()) {
             try {
-                target.deliver(
-                        next.bucket() + "/" + next.key(),
-                        NotificationFormatter.message(next, region));
+                target.deliver(next.bucket() + "/" + next.key(), messages.format(next));
                 queue.remove();
             } catch (IOException e) {
                 failure.compareAndSet(null, e);

@@ -17,20 +17,21 @@ public final class NotificationService implements AutoCloseable {
     private final Map<String, TargetFeed> feeds = new HashMap<>();
     private final Function<String, Optional<TargetAddress>> addresses;
     private final KafkaAccess kafka;
-    private final String region;
+    private final TargetMessages messages;
 
     /**
      * Creates a service without targets.
      *
      * @param addresses finds a target by name. It is called for each message, so none goes to an
      *     address that has been replaced
-     * @param region the region to report in messages
      */
     public NotificationService(
-            Function<String, Optional<TargetAddress>> addresses, KafkaAccess kafka, String region) {
+            Function<String, Optional<TargetAddress>> addresses,
+            KafkaAccess kafka,
+            TargetMessages messages) {
         this.addresses = addresses;
         this.kafka = kafka;
-        this.region = region;
+        this.messages = messages;
     }
 
     /** Starts and stops feeds, so that exactly these targets have one. */
@@ -44,7 +45,7 @@ public final class NotificationService implements AutoCloseable {
                 });
         for (String name : names) {
             feeds.computeIfAbsent(
-                    name, _ -> new TargetFeed(name, new CurrentSink(name), kafka, region));
+                    name, _ -> new TargetFeed(name, new CurrentSink(name), kafka, messages));
         }
     }
 

@@ -45,12 +45,12 @@ final class TargetFeed implements AutoCloseable {
     private final ConsumerLoop loop;
 
     /** Starts the polling thread. */
-    TargetFeed(String name, NotificationSink target, KafkaAccess kafka, String region) {
+    TargetFeed(String name, NotificationSink target, KafkaAccess kafka, TargetMessages messages) {
         this.name = name;
 
         this.target = target;
         this.backoff = new RestartBackoff("notification target " + name);
-        this.deliveries = new NotificationDeliverer(target, region, backoff);
+        this.deliveries = new NotificationDeliverer(target, messages::format, backoff);
         this.deliverer = Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
         this.loop =
                 ConsumerLoop.history(

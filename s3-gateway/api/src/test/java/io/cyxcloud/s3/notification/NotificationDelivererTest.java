@@ -7,7 +7,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.notification.EventType;
 import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.Encryption;
+import io.cyxcloud.events.object.ObjectAttributes;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RequestOrigin;
+import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -15,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,7 +78,10 @@ class NotificationDelivererTest {
         try (WebhookTarget webhook = new WebhookTarget(new TargetAddress.Webhook(uri, ""));
                 RestartBackoff backoff = new RestartBackoff("test");
                 NotificationDeliverer deliveries =
-                        new NotificationDeliverer(webhook, "us-east-1", backoff)) {
+                        new NotificationDeliverer(
+                                webhook,
+                                one -> NotificationFormatter.message(one, "us-east-1"),
+                                backoff)) {
             deliveries.deliver(batch);
         } finally {
             server.stop(0);
@@ -110,5 +118,13 @@ class NotificationDelivererTest {
             })
     void rejectsInvalidOrReservedAddresses(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> TargetAddress.parse("a", text, ""));
+    }
+
+    @Test
+    void omitsTheMetadataOfObjectsWithACustomerKey() {
+        var plain = ObjectAttributes.DEFAULT.withMetadata(Map.of(), Map.of("a", "b"));
+        var key = new Encryption.CustomerKeyEncryption(Bytes.EMPTY, Bytes.EMPTY);
+        assertThat(TargetMessages.shown(plain)).containsKey("X-Amz-Meta-A");
+        assertThat(TargetMessages.shown(plain.withEncryption(key))).isEmpty();
     }
 }

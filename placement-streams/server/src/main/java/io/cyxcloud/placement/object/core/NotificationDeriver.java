@@ -5,7 +5,6 @@ import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.notification.NotifiedAnnotation;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.Annotation;
-import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
@@ -149,8 +148,7 @@ public final class NotificationDeriver {
             long sequencer,
             long timeMs) {
         ObjectVersion written = change.written();
-        ObjectAttributes attributes =
-                written == null ? ObjectAttributes.DEFAULT : written.attributes();
+
         return new ObjectNotification(
                 rule.target(),
                 rule.id(),
@@ -170,10 +168,7 @@ public final class NotificationDeriver {
                         : null,
                 change.annotation(),
                 command.origin(),
-                rule.isMinio()
-                        ? ObjectNotification.minioMetadata(
-                                attributes.headers(), attributes.userMetadata())
-                        : null);
+                rule.isMinio() ? Map.of() : null);
     }
 
     private static List<ObjectNotification> ofUpload(

@@ -84,7 +84,8 @@ class NotificationDeriverTest {
                 command(number),
                 BUCKET,
                 "k",
-                version(number, 10),
+                version(number, 10)
+                        .withAttributes(old -> old.withMetadata(Map.of(), Map.of("a", "private"))),
                 new Always(),
                 method,
                 0,
@@ -131,7 +132,8 @@ class NotificationDeriverTest {
         given(BucketVersioning.ENABLED, rule, rule);
         assertThat(when(commit(1, WriteMethod.PUT)))
                 .singleElement()
-                .matches(one -> one.target().equals("hook") && one.minioMetadata() != null);
+                .matches(
+                        one -> one.target().equals("hook") && Map.of().equals(one.minioMetadata()));
         assertThat(rule.match(EventType.LIFECYCLE_EXPIRATION_DELETE, "k"))
                 .isEqualTo(EventType.OBJECT_REMOVED_DELETE);
         assertThat(ALL_ELSE.match(EventType.LIFECYCLE_EXPIRATION_DELETE, "k")).isNull();
