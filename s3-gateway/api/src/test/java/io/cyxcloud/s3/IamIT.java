@@ -46,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +102,7 @@ class IamIT {
     private SecretCipher secrets;
     private TokenIssuer issuer;
     private IamClient root;
+    private final List<String> operations = new CopyOnWriteArrayList<>();
     private final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
 
     @BeforeEach
@@ -124,7 +126,7 @@ class IamIT {
                         streams,
                         new InlineBodies(master),
                         null,
-                        _ -> {},
+                        request -> operations.add(request.operation()),
                         new IamDirectory(
                                 placement.identities(),
                                 secrets,
@@ -196,6 +198,14 @@ class IamIT {
                             assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code);
                             assertThat(e.requestId()).isNotBlank();
                         });
+    }
+
+    @Test
+    void theAccessLogNamesOnlyKnownActions() {
+        assertThatThrownBy(root::listSAMLProviders).hasMessageContaining("ListSAMLProviders");
+        root.listUsers();
+        Awaitility.await().until(() -> operations.size() == 2);
+        assertThat(operations).containsExactlyInAnyOrder("", "iam:ListUsers");
     }
 
     @Test

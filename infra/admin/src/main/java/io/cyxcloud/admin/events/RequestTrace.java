@@ -48,7 +48,9 @@ final class RequestTrace implements EventFeed.Sink {
                         && (query.user() == null
                                 || query.user().equals(request.user())
                                 || query.user().equals(request.accessKey()))
-                        && (operations.isEmpty() || operations.contains(request.operation()))
+                        && (operations.isEmpty()
+                                || operations.stream()
+                                        .anyMatch(request.operation()::equalsIgnoreCase))
                         && (statuses.isEmpty()
                                 || statuses.stream()
                                         .anyMatch(Integer.toString(request.status())::startsWith))
@@ -57,6 +59,9 @@ final class RequestTrace implements EventFeed.Sink {
     }
 
     private static String operation(String given) {
+        if (given.matches("(iam|sts|minio):[A-Za-z-]+")) {
+            return given;
+        }
         List<String> known = Stream.of(Operation.values()).map(Operation::text).sorted().toList();
         return known.stream()
                 .filter(name -> name.replace("_", "").equalsIgnoreCase(given.replace("_", "")))

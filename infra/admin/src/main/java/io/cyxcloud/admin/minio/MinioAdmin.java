@@ -97,6 +97,7 @@ public final class MinioAdmin implements MinioApi {
                             : new byte[0];
             Caller caller = authenticate(head, content, peer, context.requestId());
             context.set(caller.credential());
+            context.setOperation("minio", head.path().substring(head.path().lastIndexOf('/') + 1));
             context.begin(limits);
             return run(handler, new MinioCall(caller, cluster, identities, content));
         } catch (RuntimeException e) {

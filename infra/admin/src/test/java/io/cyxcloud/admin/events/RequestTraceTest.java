@@ -54,6 +54,7 @@ class RequestTraceTest implements EventStream.Listener {
         "user=alice,user=ali",
         "user=KEY,user=KEY&bucket=c",
         "operation=GetObject,operation=put_object",
+        "operation=get_object,operation=iam:GetUser",
         "status=2xx,status=200",
         "status=404&status=206,status=4xx",
         "errors=false,errors=true",

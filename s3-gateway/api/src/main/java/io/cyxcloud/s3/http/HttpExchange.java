@@ -8,7 +8,6 @@ import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.protocol.core.ErrorDocument;
 import io.cyxcloud.s3.protocol.core.HeaderText;
 import io.cyxcloud.s3.protocol.core.HttpDate;
-import io.cyxcloud.s3.protocol.core.Operation;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestTarget;
 import io.cyxcloud.s3.protocol.core.S3Error;
@@ -169,7 +168,6 @@ final class HttpExchange {
     private void report() {
         Resource resource = context.resource();
         Credential sender = context.sender();
-        Operation operation = context.operation();
         long durationNs = System.nanoTime() - startNs;
         listener.onCompleted(
                 new AccessRecord(
@@ -177,7 +175,7 @@ final class HttpExchange {
                         System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(durationNs),
                         TimeUnit.NANOSECONDS.toMicros(durationNs),
                         request.method().name(),
-                        operation == null ? "" : operation.text(),
+                        context.operationName(),
                         resource == null ? "" : text(resource.bucket()),
                         resource == null ? "" : text(resource.key()),
                         RequestTarget.sanitize(text(request.uri())),

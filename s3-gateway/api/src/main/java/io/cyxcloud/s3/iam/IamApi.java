@@ -166,6 +166,9 @@ public final class IamApi implements AccountService {
     private static String document(
             IamForm form, Service service, RequestContext context, Consumer<XmlWriter> result) {
         String action = form.required("Action");
+        if (service.operations().has(action) || action.equals(WebIdentitySessions.ACTION)) {
+            context.setOperation(service.name(), action);
+        }
         XmlWriter out = XmlWriter.document(action + "Response", service.namespace());
         result.accept(out.open(action + "Result"));
         return out.close().open("ResponseMetadata").text("RequestId", context.requestId()).finish();

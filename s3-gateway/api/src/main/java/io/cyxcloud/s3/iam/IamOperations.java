@@ -73,4 +73,8 @@ final class IamOperations {
         }
         operation.handler().handle(call, result);
     }
+
+    boolean has(String action) {
+        return operations.containsKey(action);
+    }
 }

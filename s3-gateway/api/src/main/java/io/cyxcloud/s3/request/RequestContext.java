@@ -32,6 +32,7 @@ public final class RequestContext {
     private @Nullable Runnable end;
     private int signatureVersion;
     private String denial = "";
+    private String otherOperation = "";
 
     /** Creates the context of a request that needs no keep-alive bytes. */
     public RequestContext(String requestId) {
@@ -74,6 +75,16 @@ public final class RequestContext {
 
     public @Nullable Operation operation() {
         return operation;
+    }
+
+    /** Names a call of another API than S3. It labels metrics, so it must be from a fixed set. */
+    public void setOperation(String api, String name) {
+        otherOperation = api + ":" + name;
+    }
+
+    /** Returns the operation's name for the access log; empty if it is unknown. */
+    public String operationName() {
+        return operation == null ? otherOperation : operation.text();
     }
 
     public @Nullable Resource resource() {
