@@ -40,6 +40,13 @@ test('root creates a user, and changes its policies', async () => {
     await tab.submit('Save');
     assert.deepEqual((await iam.listUserPolicies({UserName: name})).PolicyNames, ['no-buckets']);
 
+    await tab.click('Disable user');
+    await tab.submit('Disable');
+    await eventually(() => assert.rejects(client.listObjectsV2({Bucket}), {name: 'InvalidAccessKeyId'}));
+    await tab.click('Enable user');
+    await tab.submit('Enable');
+    await eventually(() => client.listObjectsV2({Bucket}));
+
     await tab.click('Detach');
     await tab.submit('Detach');
     await eventually(() => assert.rejects(client.listObjectsV2({Bucket}), {name: 'AccessDenied'}));
@@ -63,6 +70,9 @@ test('a group grants its policies to its members', async () => {
     await tab.fill('User name', member.name);
     await tab.submit('Add');
     await eventually(() => s3As(member).putObject({Bucket, Key: 'k', Body: 'text'}));
+    await tab.click('Disable group');
+    await tab.submit('Disable');
+    await eventually(() => assert.rejects(s3As(member).listObjectsV2({Bucket}), {name: 'AccessDenied'}));
   });
 });
 

@@ -10,7 +10,7 @@ test('all test files load', () => loading);
 
 // These hold the guarantees about permissions and stored content.
 const QUICK = ['browsing', 'cluster', 'identity', 'objects', 'security', 'targets', 'traffic'].map(
-  (name) => `${name}.test.js`,
+  name => `${name}.test.js`,
 );
 const all = readdirSync(new URL('.', import.meta.url)).filter(
   file => file.endsWith('.test.js') && file !== 'server.test.js',

@@ -116,6 +116,38 @@ public final class UserCommand implements Callable<Integer> {
         return 0;
     }
 
+    enum Status {
+        ENABLED,
+        DISABLED
+    }
+
+    @Command(
+            name = "update",
+            description = "Disable or enable a user or a group.",
+            footer =
+                    "All keys and sessions of a disabled user are rejected. The policies of a disabled group neither allow nor deny.")
+    int update(
+            @Mixin AdminOptions admin,
+            @Parameters(paramLabel = "NAME", description = "User or group name.") String name,
+            @Option(names = "--group", description = "NAME is a group.") boolean isGroup,
+            @Option(
+                            names = "--status",
+                            paramLabel = "STATUS",
+                            required = true,
+                            description = "enabled or disabled.")
+                    Status status)
+            throws InterruptedException, IOException {
+        boolean disabled = status == Status.DISABLED;
+        var _ =
+                admin.call(
+                        isGroup ? UserApi.SET_GROUP_STATUS : UserApi.SET_STATUS,
+                        new UserApi.StatusChange(name, disabled));
+        Terminal.print(
+                spec,
+                (disabled ? "disabled " : "enabled ") + name + "; takes effect within seconds");
+        return 0;
+    }
+
     @Command(
             name = "delete",
             description = "Delete a user that has no access keys, policies or groups.",

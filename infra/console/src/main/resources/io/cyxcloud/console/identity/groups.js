@@ -18,6 +18,17 @@ export const removeMember = (group, user, may) =>
     {class: 'danger'},
   );
 
+export function statusButton(kind, name, {disabled}) {
+  const action = disabled ? 'Enable' : 'Disable';
+  const subject = kind === 'user' ? "The user's keys and sessions" : "The group's policies, including any Deny,";
+  const text = `${subject} ${disabled ? 'work again' : 'stop working'} within seconds.`;
+  const submit = () => post(kind + 's/status', {name, disabled: !disabled});
+  return button(
+    `${action} ${kind}`,
+    async () => (await confirm({title: `${action} ${name}?`, text, action, submit})) && refresh(),
+  );
+}
+
 export async function groups(container, _parameters, signal) {
   const {groups: rows} = await get('groups', {}, signal);
   const create = () =>
@@ -53,7 +64,7 @@ export async function groups(container, _parameters, signal) {
 export async function group(container, {name}, signal) {
   const [{groups: rows}, may] = await Promise.all([
     get('groups', {}, signal),
-    permissions(['deleteGroup', 'addUserToGroup', 'removeUserFromGroup'], ['group:' + name], signal),
+    permissions(['deleteGroup', 'setGroupStatus', 'addUserToGroup', 'removeUserFromGroup'], ['group:' + name], signal),
     styleSheet('identity/identity.css'),
   ]);
   const row = rows.find(one => one.group === name);
@@ -83,7 +94,11 @@ export async function group(container, {name}, signal) {
       )
     : empty(row.members ? 'No members yet.' : 'Listing the members needs iam:GetGroup.');
   container.replaceChildren(
-    heading('Group ' + name, may('deleteGroup') && button('Delete group', remove, {class: 'danger'})),
+    heading(
+      'Group ' + name,
+      may('setGroupStatus') && statusButton('group', name, row),
+      may('deleteGroup') && button('Delete group', remove, {class: 'danger'}),
+    ),
     el(
       'div',
       {class: 'identity-cards'},

@@ -17,7 +17,7 @@ import {
   table,
   toast,
 } from '../ui.js';
-import {removeMember} from './groups.js';
+import {removeMember, statusButton} from './groups.js';
 import {keyList, showKey} from './keys.js';
 import {chosenPolicy, heldPolicies, policyFields} from './policies.js';
 import {accessCheck} from './policy-editor.js';
@@ -157,7 +157,7 @@ function groupsCard({name, groups}, may) {
 export async function user(container, {name}, signal) {
   const [row] = await Promise.all([get('users/show', {name}, signal), styleSheet('identity/identity.css')]);
   const may = await permissions(
-    ['deleteUser', 'setUserQuota', 'checkAccess', 'removeUserFromGroup'],
+    ['deleteUser', 'setUserStatus', 'setUserQuota', 'checkAccess', 'removeUserFromGroup'],
     ['user:' + name, ...(row.groups ?? []).map(group => 'group:' + group)],
     signal,
   );
@@ -169,7 +169,11 @@ export async function user(container, {name}, signal) {
       submit: () => post('users/delete', {name}),
     })) && go('users');
   container.replaceChildren(
-    heading('User ' + name, may('deleteUser') && button('Delete user', remove, {class: 'danger'})),
+    heading(
+      'User ' + name,
+      may('setUserStatus') && statusButton('user', name, row),
+      may('deleteUser') && button('Delete user', remove, {class: 'danger'}),
+    ),
     el(
       'div',
       {class: 'identity-cards'},
