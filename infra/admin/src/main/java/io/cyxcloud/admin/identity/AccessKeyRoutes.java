@@ -220,15 +220,16 @@ record AccessKeyRoutes(Identities identities) {
     /** Reads the log, because a user's row is too small for the policies of all its keys. */
     private Optional<AccessKeys.StoredKey> stored(String accessKey)
             throws IOException, InterruptedException {
-        return IdentityFollower.readOnce(identities.cluster().context().kafka()).all().stream()
+        ProcessContext context = identities.cluster().context();
+        FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY);
+        return IdentityFollower.readOnce(context.kafka()).all().stream()
                 .filter(key -> key.accessKey().equals(accessKey))
                 .findFirst();
     }
 
     private UserApi.KeyMatch compare(UserApi.KeyDigest given)
             throws IOException, InterruptedException {
-        ProcessContext context = identities.cluster().context();
-        FoldCommits.awaitEvents(context.kafka(), AggregateKind.IDENTITY);
+
         SecretCipher secrets =
                 new SecretCipher(KeySection.openExisting(identities.cluster().config().ingest()));
         String name = given.accessKey();

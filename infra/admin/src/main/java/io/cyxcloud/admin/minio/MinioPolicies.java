@@ -11,6 +11,7 @@ import io.cyxcloud.s3.request.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  * minio-NAME, and a migration may have continued it in minio.2-NAME. Other policies keep their
  * names.
  */
-final class MinioPolicies {
+public final class MinioPolicies {
     private static final Pattern PREFIX =
             Pattern.compile("^" + MinioNames.POLICY_PREFIX + "(\\.\\d+)?-");
 
@@ -54,7 +55,15 @@ final class MinioPolicies {
                         .collect(Collectors.groupingBy(policy -> nameOf(policy.name())));
     }
 
-    static String nameOf(String stored) {
+    /** Returns the stored form of one of MinIO's built-in policies; empty for any other name. */
+    public static Optional<PolicyApi.NewPolicy> storedBuiltIn(String name) {
+        return Optional.of(name)
+                .filter(BUILT_IN::containsKey)
+                .map(_ -> stored(name, StoredDocuments.ofPolicy(name, builtIn(name))));
+    }
+
+    /** Returns the name under which MinIO's clients know a stored policy. */
+    public static String nameOf(String stored) {
         return PREFIX.matcher(stored).replaceFirst("");
     }
 
@@ -144,10 +153,12 @@ final class MinioPolicies {
 
     private static boolean create(MinioCall call, String name, String document)
             throws IOException, InterruptedException {
-        return call.create(
-                PolicyApi.CREATE,
-                new PolicyApi.NewPolicy(
-                        MinioNames.POLICY_PREFIX + "-" + name, "Written for MinIO", document));
+        return call.create(PolicyApi.CREATE, stored(name, document));
+    }
+
+    private static PolicyApi.NewPolicy stored(String name, String document) {
+        return new PolicyApi.NewPolicy(
+                MinioNames.POLICY_PREFIX + "-" + name, "Written for MinIO", document);
     }
 
     /** A policy with the prefix hides one without it. */

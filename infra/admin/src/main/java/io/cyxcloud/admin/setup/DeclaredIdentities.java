@@ -3,6 +3,7 @@ package io.cyxcloud.admin.setup;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioPolicies;
 import io.cyxcloud.events.identity.BuiltInPolicy;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.jobs.migration.CanonicalSettings;
@@ -90,6 +91,12 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
             String name = policy.getKey();
             Optional<PolicyApi.Policy> found = storedPolicy(plan, name);
             if (found.isEmpty()) {
+                List<String> parts = minioParts(plan, name);
+                plan.require(
+                        parts.isEmpty(),
+                        "policies." + name,
+                        "mc or a migration has stored this policy as %s; declare it under that name"
+                                .formatted(String.join(" and ", parts)));
                 plan.add(
                         "create policy " + name,
                         PolicyApi.CREATE,
@@ -148,8 +155,8 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
     private void planPolicies(
             Plan plan, Plan removals, EntityKind kind, Holder holder, boolean exists)
             throws IOException, InterruptedException {
-        List<String> wanted = holder.policies;
-        if (wanted == null) {
+        List<String> names = holder.policies;
+        if (names == null) {
             return;
         }
         PolicyApi.Holder api = PolicyApi.of(kind);
@@ -165,13 +172,14 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
                                 .filter(PolicyApi.HeldPolicy::managed)
                                 .map(PolicyApi.HeldPolicy::policy)
                                 .toList();
+        List<String> wanted = new ArrayList<>();
+        for (String name : names) {
+            wanted.addAll(
+                    held.contains(name) || policies.containsKey(name)
+                            ? List.of(name)
+                            : resolve(plan, name, holder.location));
+        }
         for (String name : without(wanted, held)) {
-            plan.require(
-                    policies.containsKey(name)
-                            || BuiltInPolicy.parse(name).isPresent()
-                            || storedPolicy(plan, name).isPresent(),
-                    holder.location,
-                    "there is no policy " + name);
             plan.add(
                     "attach policy " + name + " to " + subject,
                     api.attach(),
@@ -183,6 +191,38 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
                     api.detach(),
                     new PolicyApi.Binding(holder.name, name));
         }
+    }
+
+    /** Returns the stored policies that a name stands for, which may be the one that mc shows. */
+    private static List<String> resolve(Plan plan, String name, String location)
+            throws IOException, InterruptedException {
+        List<String> parts = name.contains(":") ? List.of() : minioParts(plan, name);
+        if (BuiltInPolicy.parse(name).isPresent() || storedPolicy(plan, name).isPresent()) {
+            plan.require(
+                    parts.isEmpty(),
+                    location,
+                    "two policies are called %s: write %s for the one from mc, or first attach the other with 'cyxcloud user policy attach'"
+                            .formatted(name, String.join(", ", parts)));
+            return List.of(name);
+        }
+        PolicyApi.NewPolicy builtIn = MinioPolicies.storedBuiltIn(name).orElse(null);
+        if (parts.isEmpty() && builtIn != null) {
+            String text = "create policy " + builtIn.name();
+            if (plan.steps.stream().noneMatch(step -> step.text().equals(text))) {
+                plan.add(text, PolicyApi.CREATE, builtIn);
+            }
+            return List.of(builtIn.name());
+        }
+        plan.require(!parts.isEmpty(), location, "there is no policy " + name);
+        return parts;
+    }
+
+    private static List<String> minioParts(Plan plan, String name)
+            throws IOException, InterruptedException {
+        return plan.list(PolicyApi.LIST).policies().stream()
+                .map(PolicyApi.Policy::name)
+                .filter(stored -> !stored.equals(name) && MinioPolicies.nameOf(stored).equals(name))
+                .toList();
     }
 
     private void planGroups(
@@ -228,6 +268,6 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
     }
 
     private static List<String> without(List<String> names, List<String> others) {
-        return names.stream().filter(name -> !others.contains(name)).toList();
+        return names.stream().filter(name -> !others.contains(name)).distinct().toList();
     }
 }

@@ -11,7 +11,8 @@ import java.util.Objects;
 /**
  * An access key of a setup.
  *
- * @param key its status is null to keep the stored one
+ * @param key a null status, policy or expiry keeps the stored one; an empty policy or the expiry 0
+ *     removes it
  */
 record DeclaredKey(String accessKey, String location, UserApi.NewKey key) {
     static DeclaredKey read(String user, SetupNode node) {
@@ -31,8 +32,11 @@ record DeclaredKey(String accessKey, String location, UserApi.NewKey key) {
                         secret,
                         node.find("policy")
                                 .map(policy ->
-                                        DeclaredIdentities.policy(
-                                                policy, IdentityLimits.KEY_POLICY_CHARS_MAX))
+                                        policy.value().isObject() && policy.value().isEmpty()
+                                                ? ""
+                                                : DeclaredIdentities.policy(
+                                                        policy,
+                                                        IdentityLimits.KEY_POLICY_CHARS_MAX))
                                 .orElse(null),
                         node.find("expires").map(DeclaredKey::expiresMs).orElse(null),
                         node.find("enabled")
@@ -44,6 +48,9 @@ record DeclaredKey(String accessKey, String location, UserApi.NewKey key) {
     }
 
     private static long expiresMs(SetupNode node) {
+        if (node.text().equals("never")) {
+            return 0;
+        }
         node.require(!node.text().startsWith("+"), "expected a time before the year 10000");
         return node.parse(node.text(), text -> Math.max(1, Instant.parse(text).toEpochMilli()), 0L);
     }
@@ -65,37 +72,53 @@ record DeclaredKey(String accessKey, String location, UserApi.NewKey key) {
                 planStatus(plan, found, AccessKeyStatus.INACTIVE, " expired" + subject);
             }
         } else if (found == null) {
-            plan.add("create" + subject, UserApi.CREATE_KEY, key);
-        } else {
-            AccessKeyStatus status = Objects.requireNonNullElse(key.status(), found.status());
-            var digest =
-                    UserApi.KeyDigest.of(
+            plan.add(
+                    "create" + subject,
+                    UserApi.CREATE_KEY,
+                    new UserApi.NewKey(
+                            key.name(),
                             accessKey,
-                            Objects.requireNonNull(key.secret()),
-                            Objects.requireNonNullElse(key.policy(), ""));
-            if (plan.admin.call(UserApi.COMPARE_KEY, digest).matches()
-                    && found.expiresMs() == expiresMs) {
-                planStatus(plan, found, status, subject);
-            } else {
-                // If a disabled key were missing for a moment, another run would create it enabled.
-                plan.require(
-                        key.status() != null || status == AccessKeyStatus.ACTIVE,
-                        location,
-                        "this key is disabled; to replace it, set enabled to true or false");
+                            key.secret(),
+                            "".equals(key.policy()) ? null : key.policy(),
+                            expiresMs == 0 ? null : expiresMs,
+                            key.status()));
+        } else {
+            // The key is never enabled with a secret or limits that the file does not allow.
+            if (key.status() == AccessKeyStatus.INACTIVE) {
+                planStatus(plan, found, AccessKeyStatus.INACTIVE, subject);
+            }
+            if (!isCurrent(plan, found)) {
                 plan.add(
-                        "replace" + subject + " (new secret, policy or expiry)",
-                        () -> {
-                            var _ =
-                                    plan.admin.call(
-                                            UserApi.DELETE_KEY, new UserApi.KeyId(accessKey));
-                            var _ = plan.admin.call(UserApi.CREATE_KEY, key);
-                        });
+                        "change" + subject + " (new secret, policy or expiry)",
+                        UserApi.EDIT_KEY,
+                        new UserApi.KeyEdit(
+                                accessKey, key.secret(), key.policy(), key.expiresMs()));
+            }
+            if (key.status() == AccessKeyStatus.ACTIVE) {
+                planStatus(plan, found, AccessKeyStatus.ACTIVE, subject);
             }
         }
         plan.require(
                 plan.steps.size() == stepCount || !accessKey.equals(callerKey),
                 location,
                 "the key that applies the file cannot be changed by it; use another key");
+    }
+
+    private boolean isCurrent(Plan plan, UserApi.Key found)
+            throws IOException, InterruptedException {
+        String policy =
+                key.policy() == null && found.restricted()
+                        ? plan.admin
+                                .call(UserApi.GET_KEY_POLICY, new UserApi.KeyId(accessKey))
+                                .policy()
+                        : key.policy();
+        var digest =
+                UserApi.KeyDigest.of(
+                        accessKey,
+                        Objects.requireNonNull(key.secret()),
+                        Objects.toString(policy, ""));
+        return (key.expiresMs() == null || key.expiresMs() == found.expiresMs())
+                && plan.admin.call(UserApi.COMPARE_KEY, digest).matches();
     }
 
     private void planStatus(Plan plan, UserApi.Key found, AccessKeyStatus status, String subject) {

@@ -119,7 +119,7 @@ class SetupFileIT {
                 "users: {NAME: {policies: [administrator, NAME], keys: [{accessKey: NAME, %s}]}}\n"
                         + "policies: {NAME: {Statement: {Effect: Deny, Action: 's3:PutBucketTagging', Resource: '*'}}}";
         apply(0, user.formatted("secret: first-secret"));
-        assertThat(apply(0, user.formatted("secret: second-secret"))).contains("replace key");
+        assertThat(apply(0, user.formatted("secret: second-secret"))).contains("change key");
         assertThat(run(0)).isEqualTo(UNCHANGED);
         System.setProperty("aws.accessKeyId", objects.name());
         System.setProperty("aws.secretAccessKey", "second-secret");
@@ -145,6 +145,50 @@ class SetupFileIT {
         assertThat(apply(0, user.formatted("secret: second-secret"))).isEqualTo(UNCHANGED);
         assertThat(apply(0, user.formatted("secret: second-secret, enabled: true")))
                 .contains("enable key");
+    }
+
+    @Test
+    void aNewSecretKeepsTheLimitsAndStatusOfItsKey() throws IOException {
+        String user = "users: {NAME: {keys: [{accessKey: NAME, secret: %s}]}}";
+        String limits =
+                ", enabled: false, expires: '2999-01-01T00:00:00Z', policy: {Statement: {Effect: Deny, Action: '*', Resource: '*'}}";
+        apply(0, user.formatted("first-secret" + limits));
+        assertThat(apply(0, user.formatted("second-secret"))).contains("change key");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+        assertThat(apply(0, user.formatted("second-secret" + limits))).isEqualTo(UNCHANGED);
+        assertThat(apply(0, user.formatted("second-secret, policy: {}, expires: never")))
+                .contains("change key");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+    }
+
+    @Test
+    void policiesHaveTheNamesThatMcShows() throws IOException {
+        String deny = ": {Statement: {Effect: Deny, Action: '*', Resource: '*'}}";
+        apply(0, "policies: {minio-NAME@, minio-NAME-2@, NAME-2@}".replace("@", deny));
+        assertThat(apply(0, "users: {NAME: {policies: [NAME, writeonly]}}"))
+                .contains("attach policy minio-" + objects.name(), "attach policy minio-writeonly");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+        assertThat(apply(1, "policies: {NAME" + deny + "}")).contains("under that name");
+        assertThat(apply(1, "users: {NAME: {policies: [NAME-2]}}")).contains("two policies");
+    }
+
+    @Test
+    void aUserOrGroupStaysDisabledUntilItIsEnabled() throws IOException {
+        apply(0, "{users: {NAME: {}}, groups: {NAME: {}}}");
+        for (String status : List.of("disabled", "enabled")) {
+            String update = "user update %s --status %s".formatted(objects.name(), status);
+            command(update);
+            command(update + " --group");
+            assertThat(run(0)).isEqualTo(UNCHANGED);
+            assertThat((command("user") + command("user group")).lines())
+                    .filteredOn(line -> line.startsWith(objects.name() + " "))
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("(disabled)") == status.equals("disabled"));
+        }
+    }
+
+    private String command(String line) {
+        return Commands.output(0, (line + " " + cluster.option()).split(" ", -1));
     }
 
     private String apply(int exitCode, String yaml, String... options) throws IOException {
