@@ -19,7 +19,7 @@ public record EntityLabels(String path, Map<String, String> tags) {
     public static final EntityLabels NONE = new EntityLabels("/", Map.of());
     public static final int TAGS_MAX = 50;
 
-    /** The tag of a user whose keys are rejected, or of a group whose policies do not apply. */
+    /** The tag of a user whose keys are rejected, or of a group whose policies only deny. */
     public static final String DISABLED = "cyx:disabled";
 
     private static final Pattern PATH = Pattern.compile("/|/[!-~]{1,510}/");

@@ -310,7 +310,7 @@ public final class UserApi {
                             "iam:UpdateGroup",
                             StatusChange.class,
                             None.class,
-                            "Disable or enable the policies of a group.")
+                            "Disable or enable the grants of a group.")
                     .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<None, GroupList> LIST_GROUPS =
             Endpoint.get(

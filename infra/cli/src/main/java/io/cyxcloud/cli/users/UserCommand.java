@@ -125,7 +125,7 @@ public final class UserCommand implements Callable<Integer> {
             name = "update",
             description = "Disable or enable a user or a group.",
             footer =
-                    "All keys and sessions of a disabled user are rejected. The policies of a disabled group neither allow nor deny.")
+                    "All keys and sessions of a disabled user are rejected. The policies of a disabled group allow nothing, but still deny.")
     int update(
             @Mixin AdminOptions admin,
             @Parameters(paramLabel = "NAME", description = "User or group name.") String name,

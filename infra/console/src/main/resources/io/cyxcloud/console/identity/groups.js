@@ -20,7 +20,7 @@ export const removeMember = (group, user, may) =>
 
 export function statusButton(kind, name, {disabled}) {
   const action = disabled ? 'Enable' : 'Disable';
-  const subject = kind === 'user' ? "The user's keys and sessions" : "The group's policies, including any Deny,";
+  const subject = kind === 'user' ? "The user's keys and sessions" : "The group's Allow statements";
   const text = `${subject} ${disabled ? 'work again' : 'stop working'} within seconds.`;
   const submit = () => post(kind + 's/status', {name, disabled: !disabled});
   return button(

@@ -134,7 +134,14 @@ public final class IdentityPolicyStore {
         List<String> attached = new ArrayList<>(entity.attached());
         for (String name : entity.groups()) {
             EntityRow group = rows.get(Entity.group(name));
-            if (group != null && !group.labels().disabled()) {
+            if (group != null && group.labels().disabled()) {
+                // Disabling a group must not widen the access of its members.
+                List<Statement> own = new ArrayList<>();
+                addInline(group, name, own);
+                combine(own, group.attached()).statements().stream()
+                        .filter(one -> !one.allow())
+                        .forEach(inline::add);
+            } else if (group != null) {
                 addInline(group, name, inline);
                 attached.addAll(group.attached());
             }
