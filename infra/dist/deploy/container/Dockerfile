@@ -5,6 +5,8 @@ FROM debian:12-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
  && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud /data /data1 /data2 /data3 /data4
+# MinIO's certificates are mounted at /root/.minio/certs.
+RUN chmod 711 /root
 COPY . /opt/cyxcloud
 RUN ln -s /opt/cyxcloud/cyxcloud /usr/bin/cyxcloud && ln -s /opt/cyxcloud/deploy/container/ready /usr/bin/mc
 # Without it, the JVM cannot pass on object keys and file names that are not ASCII.

@@ -64,7 +64,7 @@ public final class DevCommand implements Callable<Integer> {
         }
         List<Path> disks = disks();
         if (!projection || !settings.load().projection().jdbcUrl().isEmpty()) {
-            return ServerCommand.serve(MachineOptions.of(settings, disks), false);
+            return new ServerCommand().serve(MachineOptions.of(settings, disks));
         }
         int databasePort = MachineOptions.freePort();
         try (LocalPostgres database = startDatabase(databasePort)) {
@@ -73,7 +73,7 @@ public final class DevCommand implements Callable<Integer> {
             System.out.printf(
                     "PostgreSQL tables: psql -h 127.0.0.1 -p %s -U postgres%n", databasePort);
             settings.set("projection.jdbcUrl", LocalPostgres.jdbcUrl(databasePort), "--projection");
-            return ServerCommand.serve(MachineOptions.of(settings, disks), false);
+            return new ServerCommand().serve(MachineOptions.of(settings, disks));
         }
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -134,6 +135,11 @@ public final class ServerCommand implements Callable<Integer> {
                     "With --accept-loss: also lose any writes that only the log's backup has, if it cannot be read.")
     private boolean isWithoutBackup;
 
+    @Option(
+            names = "--quiet",
+            description = "Print no progress, and no banner unless it has a new root key.")
+    private boolean isQuiet;
+
     @Mixin private TlsOptions tls = new TlsOptions();
     @Mixin private ConfigOptions config = new ConfigOptions();
 
@@ -143,24 +149,28 @@ public final class ServerCommand implements Callable<Integer> {
             throw new OperatorException("--without-backup needs --accept-loss");
         }
         LogSetup.toConsole();
+        ConfigLoader settings = settings();
+        // MinIO's image runs as root.
+        List<Path> homes =
+                List.of(Path.of(System.getenv().getOrDefault("HOME", "/")), Path.of("/root"));
+        tls.ignoredCertificates(settings, homes).forEach(ServerCommand::warn);
         return serve(
                 new MachineOptions(
-                        settings(),
+                        settings,
                         ServerEnvironment.directories(directories, System.getenv()),
                         DiskArguments.expand(metadataDirectories),
                         join == null ? ServerEnvironment.joinToken(System.getenv()) : join,
                         resume,
                         acceptsLoss,
-                        System.getenv()),
-                isWithoutBackup);
+                        System.getenv()));
     }
 
     /** Runs a machine until the process is asked to stop, and returns the exit code. */
-    static int serve(MachineOptions options, boolean isWithoutBackup) throws Exception {
+    int serve(MachineOptions options) throws Exception {
         ShutdownSignal stop = ShutdownSignal.install();
         ServerEnvironment.ignoredVariables(options.environment()).ifPresent(ServerCommand::warn);
         try (ServerLog log = ServerLog.install();
-                Machine machine = Machine.open(options, ServerCommand::print, stop::fail)) {
+                Machine machine = Machine.open(options, this::report, stop::fail)) {
             String logFile =
                     log.open(machine.runDirectory().root().resolve("server.log"))
                             .map(Path::toString)
@@ -188,8 +198,8 @@ public final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void run(Machine machine, String logFile, ShutdownSignal stop) throws Exception {
-        print(
+    private void run(Machine machine, String logFile, ShutdownSignal stop) throws Exception {
+        report(
                 "Starting on %s. Details go to %s"
                         .formatted(
                                 Plural.of(machine.self().memberDisks().size(), "disk"), logFile));
@@ -197,14 +207,16 @@ public final class ServerCommand implements Callable<Integer> {
         KernelWarmup.postpone();
         try (var _ = StatusCommand.serve(machine)) {
             machine.start();
-            print(banner(machine, logFile));
+            if (!isQuiet || machine.generatedCredentials().isPresent()) {
+                print(banner(machine, logFile));
+            }
             runReady(machine, stop);
         }
     }
 
-    private static void runReady(Machine machine, ShutdownSignal stop) throws Exception {
+    private void runReady(Machine machine, ShutdownSignal stop) throws Exception {
         double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
-        print(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
+        report(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
         CompletableFuture.delayedExecutor(REMAINING_DELAY_MS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     KernelWarmup.start();
@@ -214,7 +226,7 @@ public final class ServerCommand implements Callable<Integer> {
         try (var _ = IdleMemory.start()) {
             stop.await();
         }
-        print("Stopping...");
+        report("Stopping...");
     }
 
     private ConfigLoader settings() {
@@ -284,6 +296,18 @@ public final class ServerCommand implements Callable<Integer> {
         lines.add("budget      " + machine.memory());
         lines.addAll(machine.status(ClusterStatusReader.PATIENCE).summary());
         return String.join("\n  ", lines);
+    }
+
+    boolean prints(String line) {
+        return !isQuiet || line.startsWith("Warning:");
+    }
+
+    private void report(String line) {
+        if (prints(line)) {
+            print(line);
+        } else {
+            LoggerFactory.getLogger(ServerCommand.class).info(line);
+        }
     }
 
     private static void warn(String problem) {

@@ -51,4 +51,36 @@ class TlsOptionsTest {
         assertThat(ConsoleSection.advertisedEndpoint(parse("--tls-self-signed"), "fd00::1"))
                 .hasToString("https://[fd00::1]:9000");
     }
+
+    @Test
+    void namesTheCertificatesThatOnlyMinioWouldUse(@TempDir Path home) throws IOException {
+        Path certs = home.resolve(".minio/certs");
+        Files.createDirectories(certs.resolve("CAs"));
+        assertThat(warnings(home)).isEmpty();
+
+        Files.createDirectory(certs.resolve("..data"));
+        for (String file : List.of("public.crt", "private.key", "..data/public.crt")) {
+            Files.createFile(certs.resolve(file));
+        }
+        assertThat(warnings(home))
+                .singleElement()
+                .asString()
+                .contains("plain HTTP", "--certs-dir " + certs);
+        assertThat(warnings(home, "--tls-self-signed")).isEmpty();
+        assertThat(warnings(home, "--certs-dir=" + certs)).isEmpty();
+
+        Files.createFile(certs.resolve("CAs/ca.crt"));
+        Files.createFile(Files.createDirectory(certs.resolve("nas.lan")).resolve("public.crt"));
+        assertThat(warnings(home, "--certs-dir=" + certs))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("CAs has no effect"),
+                        second -> assertThat(second).contains("nas.lan has no effect"));
+    }
+
+    private static List<String> warnings(Path home, String... arguments) throws IOException {
+        ConfigLoader loader = new ConfigLoader();
+        TlsOptions options = CommandLine.populateCommand(new TlsOptions(), arguments);
+        options.applyTo(loader);
+        return options.ignoredCertificates(loader, List.of(home, home));
+    }
 }

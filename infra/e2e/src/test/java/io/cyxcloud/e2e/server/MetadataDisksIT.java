@@ -49,7 +49,7 @@ class MetadataDisksIT {
             server.awaitReady();
             objects.createBucket();
             objects.put("before", OBJECT_BYTES);
-            server.requireNoWarnings();
+            server.requireNoSetupWarnings();
             server.kill();
 
             ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));

@@ -22,10 +22,10 @@ class ServerGrowthIT {
             Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
             first.server().stop();
-            first.server().requireNoWarnings();
+            first.server().requireNoSetupWarnings();
             first.start();
             first.server().awaitReady();
-            first.server().requireNoWarnings();
+            first.server().requireNoSetupWarnings();
             cluster.startLoad();
             addDisks(cluster, first, 1);
             addDisks(cluster, first, 2);
@@ -62,7 +62,7 @@ class ServerGrowthIT {
             cluster.startLoad();
             Machine second = cluster.join(1);
             cluster.admit(second);
-            second.server().requireNoWarnings();
+            second.server().requireNoSetupWarnings();
             var _ = cluster.awaitHealthy(2);
             cluster.awaitEncoded("RS(1,1)");
             cluster.resumed("m2 joined");

@@ -55,6 +55,9 @@ class KafkaNamesTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "kafka/server/BrokerServer | controller to approve controlled shutdown",
+                "kafka/cluster/Partition | exist in the leader node",
+                "org/apache/kafka/raft/QuorumState | smaller than last written",
                 "kafka/server/ReplicaManager | to exist, but it was missing. Creating...",
                 "kafka/server/ReplicaManager | org/apache/kafka/common/utils/Exit",
                 "org/apache/kafka/storage/internals/log/LogLoader | Could not find offset index file",

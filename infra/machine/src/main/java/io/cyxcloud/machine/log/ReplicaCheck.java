@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps one replica's files intact: repairs them before its broker starts, and scrubs them while it
@@ -36,6 +37,9 @@ final class ReplicaCheck {
 
     /** An attempt that gets this far reads the whole log, and only an operator can help. */
     private static final long RETRY_AFTER_LOSS_MS = 15_000;
+
+    /** Machines never start at the same moment, so a shorter wait for them is no warning. */
+    private static final long PEER_PATIENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long SCRUB_PAUSE_MS = 30_000;
 
@@ -90,6 +94,7 @@ final class ReplicaCheck {
         }
         directory.requireSpace();
         DataFormat.BROKER.restore(disk.log());
+        long firstNs = System.nanoTime();
         while (true) {
             long recorded = LogStamps.recorded(roster.get(), disk);
             boolean isRolledBack = LogStamps.read(disk) < recorded;
@@ -115,7 +120,15 @@ final class ReplicaCheck {
                     return mustRejoin(String.valueOf(e.getMessage()));
                 }
                 boolean isLost = e.kind() == IncompleteException.Kind.RECORDS_LOST;
-                report("cannot start: " + e.getMessage() + (isLost ? ". " + RECOVERY_ADVICE : ""));
+                if (e.kind() == IncompleteException.Kind.PEER_MISSING
+                        && startNs - firstNs < PEER_PATIENCE_NS) {
+                    report(Level.INFO, "cannot start yet: " + e.getMessage());
+                } else {
+                    report(
+                            "cannot start: "
+                                    + e.getMessage()
+                                    + (isLost ? ". " + RECOVERY_ADVICE : ""));
+                }
                 // An attempt may read the whole log, which must not keep the disk busy.
                 long attemptMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
                 if (!pause(Math.max(attemptMs, isLost ? RETRY_AFTER_LOSS_MS : RETRY_MS))) {
@@ -240,9 +253,13 @@ final class ReplicaCheck {
     }
 
     private void report(String state) {
+        report(Level.WARN, state);
+    }
+
+    private void report(Level level, String state) {
         Optional<String> next = Optional.of("the log replica on " + disk.name() + " " + state);
         if (!next.equals(problem)) {
-            LOG.warn("{}", next.get());
+            LOG.atLevel(level).log("{}", next.get());
         }
         problem = next;
     }

@@ -25,7 +25,10 @@ public final class HealthChecks {
     /** A server's check that fails until it has taken its work back. It does not block. */
     public static final String REJOIN = "rejoin";
 
-    /** A server's check that fails until it has applied its setup file. It does not block. */
+    /**
+     * A server's check that fails until its console runs and its setup is applied. It does not
+     * block.
+     */
     public static final String SETUP = "setup";
 
     /** A role whose check takes longer than this is not ready. */

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
+import java.util.concurrent.CancellationException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 
@@ -20,6 +21,14 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     case "state.change.logger" ->
                             String.valueOf(event.getFormattedMessage())
                                     .endsWith("to exist, but it was missing. Creating...");
+                    // A starting replica was stopped, as when a further machine takes its place.
+                    // Replica reports a start that fails for any other reason.
+                    case "kafka.server.BrokerServer" ->
+                            isCausedBy(event, CancellationException.class)
+                                    // The last machine to stop has no quorum.
+                                    || says(event, "controller to approve controlled shutdown");
+                    // A new replica fetches before the leader has learned of it, and retries.
+                    case "kafka.cluster.Partition" -> says(event, "exist in the leader node");
                     // A request has arrived during an election. Its sender retries.
                     case "kafka.server.ControllerApis" ->
                             isCausedBy(event, NotControllerException.class);
@@ -30,6 +39,9 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     // Kafka indexes the records that a replica has fetched before its start.
                     case "org.apache.kafka.storage.internals.log.LogLoader" ->
                             says(event, "Could not find offset index file");
+                    // Those records can be of a later epoch, which Kafka then adopts.
+                    case "org.apache.kafka.raft.QuorumState" ->
+                            says(event, "smaller than last written");
                     // An external Kafka cannot skip offsets, so a restore pads them.
                     case "org.apache.kafka.clients.admin.internals.DeleteRecordsHandler" ->
                             says(event, "OFFSET_OUT_OF_RANGE");

@@ -189,7 +189,7 @@ public final class Machine implements AutoCloseable {
         warnings = monitor.healthChecks()::warnings;
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
-        setup.ifPresent(_ -> monitor.healthChecks().expect(HealthChecks.SETUP));
+        monitor.healthChecks().expect(HealthChecks.SETUP);
         announce();
         files.disks().watch(this::onRound, replicas::use);
         startup.await(replicas::pending);
@@ -232,6 +232,8 @@ public final class Machine implements AutoCloseable {
         started.awaitWritable(CONSOLE_DELAY_MAX);
         if (setup.isPresent()) {
             setup.get().apply(plan.shared().load(), connected, files.isFounded(), report);
+        } else {
+            monitor.healthChecks().remove(HealthChecks.SETUP);
         }
         isStarted = true;
     }

@@ -77,7 +77,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private volatile boolean hasRejoined;
     private volatile @Nullable Thread rebuildWait;
     private boolean isExcluded;
-    private boolean closed;
+    private volatile boolean closed;
     private boolean startsAll;
 
     /** Starts nothing before {@link #update}. */
@@ -399,7 +399,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                     DataFormat.valueOf(kind.name()).restore(disk.state().resolve(kind.command()));
                     CloseableStack role = (CloseableStack) plain.start().call();
                     return () -> {
-                        if (disks.isStalled(disk) || probes.isExcluded()) {
+                        if (disks.isStalled(disk) || probes.isExcluded() || stopsAlone()) {
                             role.abandon();
                         }
                         role.close();
@@ -442,9 +442,14 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         Predicate<RoleKind> isStore = kind -> kind == RoleKind.DISK || kind == RoleKind.METADATA;
         roles.stop(isStore.negate(), STOP_STAGE_TIMEOUT);
         roles.stop(isStore, STOP_STAGE_TIMEOUT);
-        if (handsOver) {
+        if (handsOver && !stopsAlone()) {
             awaitNewOwners();
         }
+    }
+
+    /** The last machine to stop has no quorum, so it can neither commit nor hand anything over. */
+    private boolean stopsAlone() {
+        return closed && probes.ownProblem().isPresent();
     }
 
     /** The log replica stops next. That would restart a rebalance that it coordinates. */

@@ -96,10 +96,17 @@ final class HangingTransactions {
     private boolean isCoordinated(long producerId, TopicPartition partition)
             throws ExecutionException, InterruptedException {
         var ofProducer = new ListTransactionsOptions().filterProducerIds(List.of(producerId));
-        Collection<String> ids =
-                admin.listTransactions(ofProducer).all().get().stream()
-                        .map(TransactionListing::transactionalId)
-                        .toList();
+        Collection<TransactionListing> listed;
+        try {
+            listed = admin.listTransactions(ofProducer).all().get();
+        } catch (ExecutionException e) {
+            // Kafka's client fails like this until it knows a new broker, which may coordinate it.
+            if (e.getCause() instanceof IllegalArgumentException) {
+                return true;
+            }
+            throw e;
+        }
+        List<String> ids = listed.stream().map(TransactionListing::transactionalId).toList();
         return !ids.isEmpty()
                 && admin.describeTransactions(ids).all().get().values().stream()
                         .anyMatch(transaction -> transaction.topicPartitions().contains(partition));

@@ -9,6 +9,7 @@ import io.vertx.core.net.ServerSSLOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -64,13 +65,17 @@ public final class EndpointTls {
                         _ -> {
                             // skip this poll if the previous one hangs in the file system
                             if (polling.compareAndSet(false, true)) {
-                                var _ =
-                                        vertx.executeBlocking(
-                                                        () -> {
-                                                            poll(servers);
-                                                            return null;
-                                                        })
-                                                .onComplete(_ -> polling.set(false));
+                                try {
+                                    var _ =
+                                            vertx.executeBlocking(
+                                                            () -> {
+                                                                poll(servers);
+                                                                return null;
+                                                            })
+                                                    .onComplete(_ -> polling.set(false));
+                                } catch (RejectedExecutionException _) {
+                                    // Vert.x closes its workers before its timers.
+                                }
                             }
                         });
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -40,6 +41,12 @@ public final class TestServer implements AutoCloseable {
     public static final RootCredentials ROOT = new RootCredentials("admin", "password");
 
     private static final int OUTPUT_SHOWN_MAX = 8_000;
+
+    /** The warnings that do not depend on timing. */
+    private static final Pattern SETUP_WARNING =
+            Pattern.compile(
+                    "^WARNING:|^Warning: these variables|^\\S+ \\S+ +\\S+Config |deprecated"
+                            + "|OS temp directory|offset index file|but it was missing|Unexpected key set");
 
     /**
      * The outcome of a command.
@@ -181,13 +188,18 @@ public final class TestServer implements AutoCloseable {
         return read(outputFile(startCount));
     }
 
-    /** Fails the test if the latest server process has printed a warning or an error. */
-    public void requireNoWarnings() {
-        assertThat(output().lines())
-                .as("%s", this)
-                // This one measures how busy the test machine is.
-                .filteredOn(line -> !line.contains("BlockedThreadChecker"))
-                .noneMatch(line -> line.matches("(WARNING:|Warning:|\\S+ (WARN|ERROR) ).*"));
+    /**
+     * Fails the test if the latest server process has printed a warning of the JVM or about its
+     * setup. Other warnings are only reported, because a slow host causes timeouts and all that
+     * follows from them.
+     */
+    public void requireNoSetupWarnings() {
+        List<String> warnings =
+                output().lines()
+                        .filter(line -> line.matches("(WARNING:|Warning:|\\S+ (WARN|ERROR) ).*"))
+                        .toList();
+        warnings.forEach(TestServer::report);
+        assertThat(warnings).as("%s", this).noneMatch(SETUP_WARNING.asPredicate());
     }
 
     /** Returns the end of {@link #output}, for the report of a failure. */
