@@ -7,6 +7,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.util.concurrent.CancellationException;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 
 /**
  * Drops the warnings and errors that Kafka logs in normal operation, and keeps the other messages
@@ -32,6 +33,10 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     // A request has arrived during an election. Its sender retries.
                     case "kafka.server.ControllerApis" ->
                             isCausedBy(event, NotControllerException.class);
+                    // The groups have moved to another replica, as when several machines start or
+                    // stop.
+                    case "org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime" ->
+                            isCausedBy(event, NotLeaderOrFollowerException.class);
                     // Other machines have stopped. Each writer retries ten times a second, and
                     // reports its own failure.
                     case "kafka.server.ReplicaManager" ->

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.Test;
 
 class HangingTransactionsTest {
@@ -23,10 +24,8 @@ class HangingTransactionsTest {
         var producers =
                 KafkaFuture.completedFuture(
                         new DescribeProducersResult.PartitionProducerState(List.of(open)));
-        var listing =
-                producers.thenApply(_ -> {
-                    throw new IllegalArgumentException("Unexpected key set");
-                });
+        var listing = new KafkaFutureImpl<>();
+        listing.completeExceptionally(new IllegalArgumentException("Unexpected key set"));
         InvocationHandler brokers =
                 (_, method, _) -> {
                     var result = method.getReturnType().getDeclaredConstructors()[0];
