@@ -167,7 +167,7 @@ class JobsIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "NOTIFICATION", mode = EnumSource.Mode.EXCLUDE) // It only stores a target.
     void finishesAndItsFormerOwnerCannotWrite(JobKind kind) throws Exception {
         former.await(() -> former.output().contains("the job " + id(kind)));
         if (kind != JobKind.INVENTORY) { // Its last report was deleted.
