@@ -3,7 +3,7 @@
 # Run commands with `docker compose -f one-machine.yaml exec cyxcloud cyxcloud status`.
 #
 # Named volumes share one file system. For real redundancy, replace each with a directory on its own
-# disk, owned by user 10001, such as /mnt/d1:/data1.
+# disk, such as /mnt/d1:/data1.
 services:
   cyxcloud:
     image: ${CYXCLOUD_IMAGE:-cyxcloud}

@@ -8,10 +8,10 @@ RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
 # MinIO's certificates are mounted at /root/.minio/certs.
 RUN chmod 711 /root
 COPY . /opt/cyxcloud
-RUN ln -s /opt/cyxcloud/cyxcloud /usr/bin/cyxcloud && ln -s /opt/cyxcloud/deploy/container/ready /usr/bin/mc
+RUN for name in cyxcloud minio; do ln -s /opt/cyxcloud/deploy/container/enter /usr/bin/$name; done \
+ && ln -s /opt/cyxcloud/deploy/container/ready /usr/bin/mc
 # Without it, the JVM cannot pass on object keys and file names that are not ASCII.
 ENV LANG=C.UTF-8
-USER cyxcloud
 WORKDIR /var/lib/cyxcloud
 ENTRYPOINT ["/opt/cyxcloud/deploy/container/enter"]
 EXPOSE 9000 9001

@@ -31,7 +31,7 @@ final class ComposeProject implements AutoCloseable {
                     "CYXCLOUD_ROOT_SECRET_KEY", TestServer.ROOT.secret());
 
     private static final Set<String> APPLIED_KEYS =
-            Set.of("command", "environment", "init", "mem_limit", "volumes");
+            Set.of("command", "environment", "healthcheck", "init", "mem_limit", "volumes");
 
     private static final Set<String> IGNORED_KEYS =
             Set.of("image", "networks", "ports", "restart", "stop_grace_period");
@@ -42,6 +42,7 @@ final class ComposeProject implements AutoCloseable {
     private final ContainerImage image;
     private final Path directory;
     private final Map<String, Container> services = new LinkedHashMap<>();
+    private final Map<Container, List<String>> healthChecks = new LinkedHashMap<>();
     private final CloseableStack parts = new CloseableStack();
 
     /** Creates a project whose volumes stay in a directory after it is closed. */
@@ -76,7 +77,7 @@ final class ComposeProject implements AutoCloseable {
     }
 
     void awaitHealthy(Container container) {
-        List<String> test = image.words("/Healthcheck/Test");
+        List<String> test = healthChecks.getOrDefault(container, image.words("/Healthcheck/Test"));
         assertThat(test).startsWith("CMD");
         container.awaitSuccess(test.subList(1, test.size()));
     }
@@ -92,14 +93,27 @@ final class ComposeProject implements AutoCloseable {
         }
         command.addAll(image.words("/Entrypoint"));
         command.addAll(List.of(service.get("command").asText().split(" ", -1)));
-        container.runAs(image.userId(), image.config().get("WorkingDir").asText(), command);
-        container.limitMemory(
-                Long.parseLong(service.get("mem_limit").asText().replaceFirst("g$", "")) << 30);
+        container.runIn(image.config().get("WorkingDir").asText(), command);
+        if (service.has("mem_limit")) {
+            container.limitMemory(
+                    Long.parseLong(service.get("mem_limit").asText().replaceFirst("g$", "")) << 30);
+        }
+        if (service.has("healthcheck")) {
+            healthChecks.put(
+                    container,
+                    service.at("/healthcheck/test").valueStream().map(JsonNode::asText).toList());
+        }
         service.path("environment")
                 .forEachEntry((variable, value) -> container.setVariable(variable, value.asText()));
         for (JsonNode volume : service.get("volumes")) {
             String[] names = volume.asText().split(":", -1);
-            container.bind(image.volume(directory.resolve(names[0]), names[1]), names[1], "rw");
+            Path source = directory.resolve(names[0]);
+            container.bind(
+                    names[0].startsWith(".")
+                            ? Files.createDirectories(source)
+                            : image.volume(source, names[1]),
+                    names[1],
+                    "rw");
         }
     }
 

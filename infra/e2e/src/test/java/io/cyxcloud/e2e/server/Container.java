@@ -127,23 +127,24 @@ final class Container implements AutoCloseable {
         specification.withObject("/linux/resources/memory").put("limit", bytes).put("swap", bytes);
     }
 
-    /** Runs a command as a user without capabilities. */
-    void runAs(int userId, String directory, List<String> command) {
+    /** Runs a command as root, as an engine does by default. */
+    void runIn(String directory, List<String> command) {
         mount("cgroup", "cgroup", "/sys/fs/cgroup", "ro");
-        ObjectNode started = specification.withObject("/process").put("cwd", directory);
-        started.withObject("/user").put("uid", userId).put("gid", userId);
-        started.withObject("/capabilities").set("bounding", json(CAPABILITIES));
-        started.set("args", json(command));
+        specification.withObject("/process").put("cwd", directory);
+        setProcess(command, CAPABILITIES);
     }
 
     /** Runs an init system, which may mount file systems and create control groups. */
     void runInit(List<String> command) {
         mount("cgroup", "cgroup", "/sys/fs/cgroup", "rw");
-        JsonNode allowed =
-                json(Stream.concat(CAPABILITIES.stream(), Stream.of("CAP_SYS_ADMIN")).toList());
+        setProcess(
+                command, Stream.concat(CAPABILITIES.stream(), Stream.of("CAP_SYS_ADMIN")).toList());
+    }
+
+    private void setProcess(List<String> command, List<String> capabilities) {
         ObjectNode started = specification.withObject("/process");
         for (String set : List.of("bounding", "effective", "permitted")) {
-            started.withObject("/capabilities").set(set, allowed);
+            started.withObject("/capabilities").set(set, json(capabilities));
         }
         started.set("args", json(command));
     }

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * An unpacked container image of one layer.
  *
- * @param config the image's user, working directory, entry point, command and health check
+ * @param config the image's working directory, entry point, command and health check
  */
 record ContainerImage(Path root, JsonNode config) {
     /** Unpacks an archive in the format of {@code docker save} into a new directory. */
@@ -31,22 +31,12 @@ record ContainerImage(Path root, JsonNode config) {
         return config.at(pointer).valueStream().map(JsonNode::asText).toList();
     }
 
-    /** Returns the numeric id of the image's user, which is also that of its group. */
-    int userId() throws IOException {
-        String user = config.get("User").asText();
-        return Files.readAllLines(root.resolve("etc/passwd")).stream()
-                .filter(line -> line.startsWith(user + ":"))
-                .map(line -> Integer.parseInt(line.split(":", -1)[2]))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /** Creates a volume unless it exists, with the owner of its mount point, as Docker does. */
+    /** Creates a named volume as Docker does: with the owner of its mount point, or for root. */
     Path volume(Path directory, String mountPoint) throws IOException {
-        if (!Files.exists(directory)) {
+        if (!Files.exists(directory) && Files.exists(Path.of(root + mountPoint))) {
             Shell.run("cp", "-a", root + mountPoint, directory.toString());
         }
-        return directory;
+        return Files.createDirectories(directory);
     }
 
     private static JsonNode read(Path file) throws IOException {

@@ -84,11 +84,7 @@ class DeploymentIT {
             Container server = project.service("cyxcloud");
             write(server.url(S3_PORT), TestServer.ROOT, "größe");
             assertThat(server.exec("sh", "-c", AWAIT_STATUS)).contains("RS(2,2)");
-            var _ =
-                    server.exec(
-                            "sh",
-                            "-c",
-                            "mc ready local && curl -f localhost:9000/minio/health/live");
+
             assertThat(server.stop("TERM")).isZero();
             assertThat(server.output()).doesNotContain("warning:", "Warning:", "WARNING");
         }
@@ -97,6 +93,23 @@ class DeploymentIT {
             Container server = project.service("cyxcloud");
             verify(server.url(S3_PORT), TestServer.ROOT, "größe");
             assertThat(server.exec("cyxcloud", "ls", "s3://" + BUCKET)).contains("größe");
+        }
+    }
+
+    @Test
+    void aComposeFileForMinioNeedsOnlyAnotherImage() throws Exception {
+        try (ComposeProject project = new ComposeProject(image, directory.resolve("replaced"))) {
+            project.up(Path.of("src/test/resources/compose/minio.yaml"));
+            Container server = project.service("minio");
+            var _ = server.exec("cyxcloud", "mb", "s3://" + BUCKET);
+            write(server.url(S3_PORT), TestServer.ROOT, "replaced");
+            var _ = server.exec("curl", "-f", "localhost:9000/minio/health/live");
+            var _ = server.exec("curl", "-f", server.url(9_090).toString());
+
+            assertThat(server.exec("cat", "/proc/1/status"))
+                    .contains("Uid:\t10001\t10001\t10001", "CapPrm:\t0000000000000000");
+            assertThat(server.exec("find", "/mnt", "-mindepth", "1", "-user", "root")).isEmpty();
+            assertThat(server.stop("TERM")).isZero();
         }
     }
 
