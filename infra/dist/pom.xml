@@ -88,4 +88,19 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- The goal on the command line would also describe every other module, which takes minutes. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+            <configuration><includeBomSerialNumber>false</includeBomSerialNumber><outputFormat>json</outputFormat></configuration>
+            <executions><execution><phase>package</phase><goals><goal>makeBom</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
