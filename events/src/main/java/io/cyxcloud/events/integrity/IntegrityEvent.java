@@ -22,7 +22,6 @@ public sealed interface IntegrityEvent {
 
     /**
      * Derived topics are empty: metadata instances discard their stores and fold the log again.
-     * Repeated within a generation, it only announces new fences.
      *
      * @param atMs names this recovery in its fences; see {@code RecoveryHeader}
      * @param commandEnds the end offsets of the object commands; empty if the cluster never grew
@@ -33,4 +32,11 @@ public sealed interface IntegrityEvent {
             commandEnds = List.copyOf(commandEnds);
         }
     }
+
+    /**
+     * The log continues after a possible loss, and its earlier writers are fenced.
+     *
+     * @param atMs names this recovery in its fences; see {@code RecoveryHeader}
+     */
+    record LogResumed(long generation, long atMs) implements IntegrityEvent {}
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param reconciling whether its reconciliation is in progress or was interrupted
  * @param finding the first evidence that this generation diverged from the log; null if none
  * @param commandEnds those of its {@link ReconcileFinished}
- * @param recoveredMs the time of the latest {@link ReconcileFinished}; 0 if there is none
+ * @param recoveredMs the time of the latest reconciliation or resumption; 0 if there is none
  */
 public record IntegrityState(
         long generation,
@@ -48,6 +48,7 @@ public record IntegrityState(
                             ? new IntegrityState(
                                     started.generation(), true, null, List.of(), recoveredMs)
                             : this;
+            case IntegrityEvent.LogResumed resumed -> current && !reconciling ? new IntegrityState(generation, false, finding, commandEnds, resumed.atMs()) : this;
             case ReconcileFinished finished ->
                     current
                             ? new IntegrityState(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * baseline, because the next one has different records. Immutable. Methods block, and may throw
  * {@link ArchiveUnavailableException}.
  *
- * @param byPartition has only the partitions in which records have expired
+ * @param byPartition lacks the partitions that are read from offset 0
  */
 public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseline> byPartition) {
     /** Receives the records of one file at a time, in offset order. */
@@ -36,7 +37,9 @@ public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseli
 
     /** Returns the current baselines of all partitions of these topics. */
     public static Baselines find(KafkaAccess kafka, Collection<Topic<?>> topics) {
-        return findAfter(kafka, topics, Map.of());
+        Baselines needed = findAfter(kafka, topics, Map.of());
+        // All or none: an earlier placement from Kafka would lack its release.
+        return needed.byPartition.isEmpty() ? needed : findBeyond(kafka, topics, _ -> -1);
     }
 
     /**
@@ -47,6 +50,10 @@ public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseli
      */
     public static Baselines findAfter(
             KafkaAccess kafka, Collection<Topic<?>> topics, Map<TopicPartition, Long> positions) {
+        return findBeyond(kafka, topics, partition -> positions.getOrDefault(partition, 0L));
+    }
+
+    private static Baselines findBeyond(KafkaAccess kafka, Collection<Topic<?>> topics, ToLongFunction<TopicPartition> positions) {
         LogArchive archive = kafka.archive();
         Map<TopicPartition, Baseline> found = new HashMap<>();
         if (archive == null) {
@@ -57,7 +64,7 @@ public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseli
                 if (topics.contains(topic)) {
                     reader.beginningOffsets(reader.partitions(topic.name()))
                             .forEach((partition, liveFrom) -> {
-                                long position = positions.getOrDefault(partition, 0L);
+                                long position = positions.applyAsLong(partition);
                                 Baseline baseline =
                                         position < liveFrom
                                                 ? find(archive, topic, partition)
@@ -114,9 +121,10 @@ public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseli
     private Segment segment(TopicPartition partition, long from) {
         Topic<?> topic = ArchivedTopics.find(partition.topic()).orElseThrow();
         long end = end(partition);
+        long timeMs = Objects.requireNonNull(byPartition.get(partition)).latestMs();
         try {
             return Objects.requireNonNull(archive)
-                    .find(new Query(topic, partition.partition(), from, end, 0, end))
+                    .find(new Query(topic, partition.partition(), from, end, timeMs, end))
                     .filter(segment -> segment.from() <= from)
                     .orElseThrow(
                             () -> new IOException("its baseline has been replaced; try again"));

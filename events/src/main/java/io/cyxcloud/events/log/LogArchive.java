@@ -22,8 +22,8 @@ public interface LogArchive {
      *
      * @param to exclusive
      * @param sinceMs skips segments whose records are all older, Unix ms; 0 for any segment
-     * @param baselineEnd selects a segment of the {@link Baseline} with this end; 0 for one with
-     *     all records
+     * @param baselineEnd selects a segment of the {@link Baseline} with this end and the time
+     *     {@code sinceMs}; 0 for one with all records
      */
     record Query(
             Topic<?> topic, int partition, long from, long to, long sinceMs, long baselineEnd) {
@@ -33,11 +33,11 @@ public interface LogArchive {
     }
 
     /**
-     * Replaces the expired records of a partition. It has those that still described state at its
-     * end, with their offsets and timestamps. See {@link Baselines}.
+     * Replaces a partition's expired or lost records with events that create its state. That may
+     * include some later records, so a fold must tolerate their repetition. See {@link Baselines}.
      *
-     * @param end the offset after the expired records
-     * @param latestMs the greatest timestamp of the expired records, Unix ms
+     * @param end the offset after the replaced records
+     * @param latestMs a time after every change in the state, Unix ms
      */
     record Baseline(long end, long latestMs) {}
 
@@ -67,7 +67,7 @@ public interface LogArchive {
     Optional<Segment> find(Query query) throws IOException;
 
     /**
-     * Returns a partition's newest baseline; empty if it has none.
+     * Returns a partition's active baseline; empty if it has none.
      *
      * @throws IOException if the archive is unavailable
      */

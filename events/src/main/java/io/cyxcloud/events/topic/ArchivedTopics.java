@@ -38,11 +38,10 @@ public final class ArchivedTopics {
                     Topics.SETTLEMENT_EVENTS);
 
     /**
-     * The topics whose expired records are replaced by their {@link Compaction}. That of the access
-     * log is empty, and only has the time up to which requests have expired.
+     * The topics whose expired records are replaced by a baseline. That of the access log is empty.
      *
-     * <p>Readers look up baselines in this order. A release leaves its baseline only after the
-     * placement has left its own, so they never get a placement without its release.
+     * <p>Readers look up baselines in this order. That of the placements is then never the older
+     * one, so they never get a placement without its release.
      */
     public static final List<Topic<?>> WITH_BASELINE =
             List.of(

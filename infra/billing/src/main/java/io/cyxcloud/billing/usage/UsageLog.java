@@ -81,7 +81,7 @@ public final class UsageLog {
         if (days.first().beginMs() < baselines.completeSinceMs()) {
             throw new OperatorException(
                     ("cannot compute the usage of %s: events before %s have expired (see"
-                                    + " log.archiveRetention). The first day that can be computed is"
+                                    + " log.archiveRetention) or are lost. The first day that can be computed is"
                                     + " %s, and 'usage close' continues there. The statements of"
                                     + " closed days are not affected")
                             .formatted(

@@ -64,6 +64,7 @@ final class GrowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        Terminal.note(spec, "connecting to the cluster");
         CyxConfig config = broker.awaitCluster("topics");
         try (StateCounts metadata = ProcessContext.stateCounts(config, QUERY_TIMEOUT)) {
             start(BrokerLink.access(config.kafka()), metadata);

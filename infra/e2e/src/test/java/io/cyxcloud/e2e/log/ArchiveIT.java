@@ -435,11 +435,9 @@ class ArchiveIT {
         return new ArchiveExpiry(
                         store(),
                         RETENTION,
-                        Duration.ZERO,
-                        directory.resolve("scratch"),
-                        () -> {},
+                        0, () -> LoggedState.of(history()),
                         () -> {})
-                .expire(kafka, Long.MAX_VALUE);
+                .expire(kafka, Long.MAX_VALUE, Set.of());
     }
 
     private BackupStore store() {

@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.admin.Admin;
@@ -161,16 +162,14 @@ class ProjectionBaselineIT {
                 new ArchiveExpiry(
                         store,
                         Duration.ofMillis(1),
-                        Duration.ZERO,
-                        directory.resolve("scratch"),
-                        () -> {},
+                        0, () -> LoggedState.of(kafka),
                         () -> {});
         await().atMost(WAIT_MAX)
                 .pollInSameThread()
                 .until(() -> {
                     log.append(Topics.HEARTBEATS, RecordKeys.ofText("n"), ArchiveIT.heartbeat())
                             .join();
-                    var _ = expiry.expire(kafka, Long.MAX_VALUE);
+                    var _ = expiry.expire(kafka, Long.MAX_VALUE, Set.of());
                     FileArchive archive = new FileArchive(store);
                     return archive.find(new Query(Topics.SHARD_EVENTS, 0, 0, 99, 0)).isEmpty()
                             && archive.find(new Query(Topics.REPAIR_EVENTS, 0, 0, 99, 0)).isEmpty();

@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine;
 
 import io.cyxcloud.backup.restore.LogWriter;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventLog;
@@ -86,14 +87,8 @@ final class ResumeFence {
             // Once this is acknowledged, all earlier records are visible.
             try (var log = new EventLog(kafka, "cyxcloud-resume", EventLog.Limits.LOW_LATENCY)) {
                 var _ = log.appendPadding(Topics.LOG_INTEGRITY, 0).get();
-                IntegrityState state = IntegrityView.read(kafka);
-                if (!state.reconciling()) { // Otherwise 'recover' must run again.
-                    var event =
-                            new ReconcileFinished(state.generation(), nowMs, state.commandEnds());
-                    var _ =
-                            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("resume"), event)
-                                    .get();
-                }
+                var event = new IntegrityEvent.LogResumed(IntegrityView.read(kafka).generation(), nowMs);
+                var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("resume"), event).get();
             }
             return Optional.empty();
         } catch (ExecutionException | KafkaException | LogUnavailableException e) {

@@ -137,7 +137,7 @@ class DeployedQueryTest {
                                         false,
                                         1,
                                         1,
-                                        List.of()),
+                                        List.of(), false),
                                 new ChunkCount(
                                         ChunkCoding.of(StorageClass.STANDARD),
                                         13,
@@ -145,7 +145,7 @@ class DeployedQueryTest {
                                         true,
                                         1,
                                         1,
-                                        List.of()),
+                                        List.of(), false),
                                 new ChunkCount(
                                         ChunkCoding.of(StorageClass.STANDARD),
                                         13,
@@ -153,7 +153,7 @@ class DeployedQueryTest {
                                         false,
                                         1,
                                         1,
-                                        List.of()),
+                                        List.of(), false),
                                 new ChunkCount(
                                         ChunkCoding.of(StorageClass.STANDARD),
                                         10,
@@ -161,7 +161,7 @@ class DeployedQueryTest {
                                         false,
                                         1,
                                         1,
-                                        List.of()),
+                                        List.of(), false),
                                 new ChunkCount(
                                         ChunkCoding.of(StorageClass.STANDARD),
                                         9,
@@ -169,7 +169,7 @@ class DeployedQueryTest {
                                         false,
                                         1,
                                         1,
-                                        List.of())),
+                                        List.of(), false)),
                         0,
                         isRecounting),
                 null,

@@ -197,10 +197,6 @@ public final class LogRecovery {
         List<String> later = new ArrayList<>();
         for (BackupStore other : backups.subList(1, backups.size())) {
             progress.accept("comparing with " + other);
-            if (hasLostArchive(other)) {
-                later.add(
-                        "archive files of that time have expired, so the recovered cluster can never compute new usage statements or start a new projection");
-            }
             for (LogId id : LogBackup.logs(other)) {
                 try {
                     long endMs =
@@ -217,15 +213,6 @@ public final class LogRecovery {
             }
         }
         return later;
-    }
-
-    private boolean hasLostArchive(BackupStore current) {
-        try {
-            return ArchiveExpiry.hasReplacedSince(current, plan.recoveryPointMs());
-        } catch (IOException e) {
-            cautions.add("the archive of old events cannot be checked: " + e.getMessage());
-            return false;
-        }
     }
 
     private void findCautions() throws IOException {

@@ -1,7 +1,8 @@
 package io.cyxcloud.backup.archive;
 
-import io.cyxcloud.backup.archive.PartitionFiles.LostFileException;
+import io.cyxcloud.backup.archive.core.BaselineMarker;
 import io.cyxcloud.backup.archive.core.SegmentIndex;
+import io.cyxcloud.backup.archive.core.SegmentIndex.Slice;
 import io.cyxcloud.backup.archive.core.SegmentName;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.codec.RecordDecoder;
@@ -19,7 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -29,12 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the archive's expired files. Those of {@link ArchivedTopics#WITH_BASELINE} are first
- * compacted into their partition's baseline.
+ * Deletes the archive's expired files, and keeps a baseline from which the others can be folded.
  *
- * <p>It keeps no state, and deletes a file only after a complete baseline replaces it. A crash
- * therefore loses nothing, and a former leader deletes only what its successor may delete too.
- * Blocking and not thread-safe. Methods throw {@link KafkaException} if no broker is available.
+ * <p>A baseline is written from the current state, and becomes active once it is older than the
+ * retention. If a file is lost, the first baseline that does not need it becomes active at once.
+ *
+ * <p>It keeps no state, so a crash loses nothing. Blocking and not thread-safe. Methods throw
+ * {@link KafkaException} if no broker is available.
  */
 public final class ArchiveExpiry {
     /** A call into the checkpoint leader, on whose thread files expire. */
@@ -42,28 +50,28 @@ public final class ArchiveExpiry {
         void run() throws IOException, InterruptedException;
     }
 
-    /** The records in Kafka. */
-    interface LiveLog {
-        int partitionCount(Topic<?> topic);
-
-        /** Returns the first offset. */
-        long start(Topic<?> topic, int partition);
-
-        void read(Topic<?> topic, int partition, Consumer<Object> sink);
+    /** A partition, its topic's partition count, and its first offset in Kafka. */
+    record Live(Topic<?> topic, int partition, int count, long start) {
+        String directory() {
+            return FileArchive.directory(topic.baseName(), partition);
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveExpiry.class);
 
-    /** A baseline has the size of the state, so it is rewritten only this often per retention. */
-    public static final int REWRITES_PER_RETENTION = 4;
+    /** More baselines would expire records more promptly, but each has the size of the state. */
+    private static final int BASELINES_PER_RETENTION = 2;
+
+    /** A baseline's time is at most this far ahead of the last heartbeat. */
+    private static final long CLOCK_LEAD_MS_MAX = 60_000;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
+    private final BackupStore root;
     private final FileArchive files;
     private final Duration retention;
-    private final Duration overlap;
-    private final Path scratch;
-    private final Callback proceed;
+    private final long generation;
+    private final BaselineSource source;
     private final Callback cover;
 
     /**
@@ -71,38 +79,28 @@ public final class ArchiveExpiry {
      *
      * @param root the store in which the archive has its directory
      * @param retention how long archived records are kept; zero for ever
-     * @param overlap how long files remain after a baseline has replaced them, for the recovery of
-     *     an export that does not know the baseline
-     * @param scratch a directory for exclusive use, which exists only during a compaction
-     * @param proceed called between the files of a compaction, which can take long
+     * @param generation that of the log
      * @param cover makes all files part of the recovery point
      */
-    public ArchiveExpiry(
-            BackupStore root,
-            Duration retention,
-            Duration overlap,
-            Path scratch,
-            Callback proceed,
-            Callback cover) {
+    public ArchiveExpiry(BackupStore root, Duration retention, long generation, BaselineSource source, Callback cover) {
+        this.root = root;
         this.files = new FileArchive(root);
         this.retention = retention;
-        this.overlap = overlap;
-        this.scratch = scratch;
-        this.proceed = proceed;
+        this.generation = generation;
+        this.source = source;
         this.cover = cover;
     }
 
     /**
-     * Deletes the files whose records are all older than the retention. The time is limited to the
-     * brokers' stamp on the last heartbeat, so that one wrong clock deletes nothing.
+     * Maintains the baselines, and deletes the files whose records are all older than the
+     * retention. The time is limited to the brokers' stamp on the last heartbeat, so that one wrong
+     * clock deletes nothing.
      *
      * @param nowMs Unix ms
+     * @param lost the names of the files that can never be read again
      * @return the number of deleted files
      */
-    public int expire(KafkaAccess kafka, long nowMs) throws IOException, InterruptedException {
-        if (retention.isZero()) {
-            return 0;
-        }
+    public int expire(KafkaAccess kafka, long nowMs, Set<String> lost) throws IOException, InterruptedException {
         LogReader reader =
                 new LogReader(kafka, Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 1));
         try (RecordCursor cursor = new RecordCursor(reader, READ_TIMEOUT)) {
@@ -113,70 +111,97 @@ public final class ArchiveExpiry {
             }
             long startMs = Math.min(nowMs, heartbeat.timestamp());
             long startNs = System.nanoTime();
-            return expire(
-                    new KafkaLog(reader, cursor),
-                    () -> startMs + (System.nanoTime() - startNs) / 1_000_000);
+            List<Live> log = new ArrayList<>();
+            for (Topic<?> topic : ArchivedTopics.ALL) {
+                var starts = reader.beginningOffsets(reader.partitions(topic.name()));
+                starts.forEach((of, start) -> log.add(new Live(topic, of.partition(), starts.size(), start)));
+            }
+            return expire(log, () -> startMs + (System.nanoTime() - startNs) / 1_000_000, lost);
         }
     }
 
-    int expire(LiveLog log, LongSupplier clockMs) throws IOException, InterruptedException {
-        long nowMs = clockMs.getAsLong();
-        long sinceMs = nowMs - retention.toMillis();
+    int expire(List<Live> log, LongSupplier clockMs, Set<String> lost) throws IOException, InterruptedException {
+        long sinceMs = retention.isZero() ? 0 : clockMs.getAsLong() - retention.toMillis();
+        List<Live> folded = log.stream().filter(of -> ArchivedTopics.WITH_BASELINE.contains(of.topic())).toList();
+        // Listed first, so that a former leader deletes nothing that is written after its checks.
+        List<String> stored = new ArrayList<>(root.list(FileArchive.MARKERS));
+        stored.addAll(root.list(FileArchive.BASELINES));
+        // By time. The log's beginning counts as an empty baseline of time 0.
+        NavigableMap<Long, Long> generations = new TreeMap<>(Map.of(0L, generation));
+        files.markers().forEach(marker -> generations.put(marker.timeMs(), marker.generation()));
+        long activeMs = files.activeMs();
+        NavigableSet<Long> usable = new TreeSet<>();
+        for (var one : generations.tailMap(activeMs).entrySet()) {
+            if (isUsable(one.getKey(), one.getValue(), folded, lost)) {
+                usable.add(one.getKey());
+            }
+        }
+        if (!usable.contains(activeMs)) {
+            LOG.warn("The archive has lost events. Usage statements and new projections will start from a later baseline");
+        }
         int count = 0;
-        List<PartitionFiles> replaced = new ArrayList<>();
-        for (Topic<?> topic : ArchivedTopics.WITH_BASELINE) {
-            for (int partition = 0; partition < log.partitionCount(topic); partition++) {
-                PartitionFiles of = PartitionFiles.list(files, topic, partition);
-                OptionalLong coveredMs = of.baselines().coveredMs(of.baseline().end());
-                if (coveredMs.isPresent()) {
-                    if (nowMs - coveredMs.getAsLong() < overlap.toMillis()) {
-                        continue;
-                    }
-                    count += deleteReplaced(of, sinceMs);
-                }
-                count += compact(log, PartitionFiles.list(files, topic, partition), sinceMs);
-                PartitionFiles after = PartitionFiles.list(files, topic, partition);
-                if (!replacedSegments(after, sinceMs).isEmpty()
-                        || !after.baselines().endsBefore(after.baseline().end()).isEmpty()) {
-                    replaced.add(after);
-                }
+        if (usable.isEmpty()) {
+            count += deleteBaselines(stored, usable);
+            stored.clear();
+            usable.add(write(folded, clockMs));
+        }
+        long nextMs = Objects.requireNonNullElse(usable.lower(sinceMs), usable.first());
+        if (nextMs != activeMs) {
+            mark(new BaselineMarker(nextMs, generations.getOrDefault(nextMs, generation), true));
+        }
+        count += deleteBaselines(stored, usable.tailSet(nextMs));
+        if (retention.isZero()) {
+            return count;
+        }
+        for (Live of : log) {
+            if (ArchivedTopics.expires(of.topic())) {
+                long needed = folded.contains(of) ? Math.min(of.start(), end(nextMs, of)) : Long.MAX_VALUE;
+                SegmentIndex index = files.list(of.directory());
+                count += delete(of.directory(), index, index.expired(sinceMs, needed));
             }
         }
-        if (!replaced.isEmpty()) {
-            cover.run(); // Otherwise a recovery would know only the files that are deleted next.
-        }
-        for (PartitionFiles of : replaced) {
-            if (overlap.isZero()) {
-                count += deleteReplaced(of, sinceMs);
-            } else {
-                long end = of.baseline().end();
-                addMarker(of.baselineDirectory(end), of.segments(), end, clockMs.getAsLong());
-            }
-        }
-        for (Topic<?> topic : ArchivedTopics.ALL) {
-            if (ArchivedTopics.expires(topic) && !ArchivedTopics.WITH_BASELINE.contains(topic)) {
-                for (int partition = 0; partition < log.partitionCount(topic); partition++) {
-                    String directory = FileArchive.directory(topic.baseName(), partition);
-                    SegmentIndex index = files.list(directory);
-                    count += delete(directory, index, index.expired(sinceMs, Long.MAX_VALUE));
-                }
-            }
+        long dueMs = clockMs.getAsLong() - retention.toMillis() / BASELINES_PER_RETENTION;
+        if (usable.last() < dueMs && lacksRecordsBefore(usable.last(), dueMs, folded)) {
+            var _ = write(folded, clockMs);
         }
         return count;
     }
 
-    /**
-     * Returns whether files that a log knew at a time have been replaced by a later baseline and
-     * deleted. A recovery to that time cannot fold the archive.
-     *
-     * @param root the cluster's store as it is now
-     * @param atMs Unix ms
-     */
-    public static boolean hasReplacedSince(BackupStore root, long atMs) throws IOException {
-        FileArchive files = new FileArchive(root);
-        for (Topic<?> topic : ArchivedTopics.WITH_BASELINE) {
-            for (int partition : files.partitionsWithBaseline(topic)) {
-                if (PartitionFiles.list(files, topic, partition).hasReplacedSince(atMs)) {
+    private long end(long timeMs, Live of) throws IOException {
+        return files.baselineEnd(timeMs, of.topic(), of.partition());
+    }
+
+    private static String directory(long timeMs, Live of, long end) {
+        return FileArchive.baselineDirectory(timeMs, of.topic(), of.partition()) + end + "/";
+    }
+
+    /** Returns whether a reader gets from a baseline to the records in Kafka. */
+    private boolean isUsable(long timeMs, long writtenIn, List<Live> log, Set<String> lost) throws IOException {
+        for (Live of : log) {
+            long end = end(timeMs, of);
+            // A reconciliation derives the events in Kafka again, perhaps from fewer commands.
+            boolean mayDiffer = writtenIn < generation && of.topic().equals(Topics.OBJECT_EVENTS) && end > of.start();
+            if (mayDiffer || !isReadable(of, directory(timeMs, of, end), 0, end, lost) || !isReadable(of, of.directory(), end, of.start(), lost)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean isReadable(Live of, String directory, long from, long to, Set<String> lost) throws IOException {
+        if (from >= to) {
+            return true;
+        }
+        SegmentIndex index = files.list(directory);
+        // Every recovery leaves a gap in the access log.
+        return (index.covers(from, to) || of.topic().equals(Topics.ACCESS_LOG))
+                && index.slices(from, to).stream().noneMatch(slice -> lost.contains(directory + slice.file()));
+    }
+
+    private boolean lacksRecordsBefore(long timeMs, long dueMs, List<Live> log) throws IOException {
+        for (Live of : log) {
+            for (Slice slice : files.list(of.directory()).slices(end(timeMs, of), Long.MAX_VALUE)) {
+                if (slice.file().latestMs() < dueMs) {
                     return true;
                 }
             }
@@ -184,102 +209,49 @@ public final class ArchiveExpiry {
         return false;
     }
 
-    private int deleteReplaced(PartitionFiles of, long sinceMs) throws IOException {
-        return delete(of.directory(), of.segments(), replacedSegments(of, sinceMs))
-                + deleteBaselines(of, of.baseline().end());
-    }
-
-    private void addMarker(String directory, SegmentIndex index, long at, long atMs)
-            throws IOException {
-        files.add(directory, index.generation(), at, at, atMs, SegmentBuilder.encode(List.of()));
-    }
-
-    private static List<SegmentName> replacedSegments(PartitionFiles of, long sinceMs) {
-        long end = of.baseline().end();
-        return end == 0
-                ? List.of()
-                : withoutEndMarker(of.segments(), of.segments().expired(sinceMs, end));
-    }
-
-    /**
-     * Writes a baseline if one is due. If that is impossible, deletes the expired files at once.
-     *
-     * @return the number of deleted files
-     */
-    private int compact(LiveLog log, PartitionFiles source, long sinceMs)
-            throws IOException, InterruptedException {
-        SegmentIndex segments = source.segments();
-        // A recovery can still replace the records in Kafka, so a baseline never includes them.
-        List<SegmentName> expired =
-                segments.expired(sinceMs, log.start(source.topic(), source.partition()));
-        long end = segments.endOf(expired);
-        long dueMs = sinceMs - retention.toMillis() / REWRITES_PER_RETENTION;
-        if (segments.slices(source.baseline().end(), end).stream()
-                .mapToLong(slice -> slice.file().latestMs())
-                .noneMatch(atMs -> atMs > 0 && atMs < dueMs)) {
-            return 0;
-        }
-        long latestMs =
-                expired.stream()
-                        .mapToLong(SegmentName::latestMs)
-                        .reduce(source.baseline().latestMs(), Math::max);
-        try {
-            return write(log, source, new Baseline(end, latestMs))
-                    ? 0
-                    : delete(source.directory(), segments, expired)
-                            + deleteBaselines(source, end + 1);
-        } catch (UnreadableRecordException e) {
-            LOG.warn(
-                    "The archive of {} does not expire until this instance is upgraded: {}",
-                    source,
-                    e.getMessage());
-            return 0;
-        }
-    }
-
-    /** Writes a baseline. Returns false if that is impossible, because records are lost. */
-    private boolean write(LiveLog log, PartitionFiles source, Baseline next)
-            throws IOException, InterruptedException {
-        Topic<?> topic = source.topic();
-        var writer = new BaselineWriter(source, next, log.partitionCount(topic), proceed);
-        if (topic.equals(Topics.ACCESS_LOG)) {
-            writer.writeEmpty();
-            return true;
-        }
-        // Without the releases, the placements' baseline would grow for ever.
-        if (!source.segments().covers(source.baseline().end(), next.end())
-                || (topic.equals(Topics.PLACEMENTS)
-                        && PartitionFiles.list(files, Topics.CHUNK_EVENTS, source.partition())
-                                .hasLostBeginning())) {
-            reportLoss(source, "records are missing from the archive");
-            return false;
-        }
-        try {
-            writer.write(log, scratch);
-            return true;
-        } catch (LostFileException e) {
-            reportLoss(source, String.valueOf(e.getMessage()));
-            return false;
-        }
-    }
-
-    private static void reportLoss(PartitionFiles source, String reason) {
-        LOG.warn(
-                "The archive of {} expires without a baseline, which usage statements and a new"
-                        + " projection need: {}",
-                source,
-                reason);
-    }
-
-    private int deleteBaselines(PartitionFiles source, long endsBefore) throws IOException {
-        int count = 0;
-        for (long end : source.baselines().endsBefore(endsBefore)) {
-            for (SegmentName name : source.baselines().names(end)) {
-                files.delete(source.baselineDirectory(end), name);
-                count++;
+    /** Writes a baseline, and returns its time. */
+    private long write(List<Live> log, LongSupplier clockMs) throws IOException, InterruptedException {
+        BaselineSource.Snapshot state = source.take();
+        long timeMs = Math.min(state.timeMs(), clockMs.getAsLong() + CLOCK_LEAD_MS_MAX);
+        for (Live of : log) {
+            long end = Math.max(of.start(), state.end(of.topic(), of.partition()));
+            if (end > 0) {
+                write(state, timeMs, of, end);
             }
         }
-        return count;
+        mark(new BaselineMarker(timeMs, generation, false));
+        return timeMs;
+    }
+
+    /** Each file takes one offset, and the last one all that remain. */
+    private void write(BaselineSource.Snapshot state, long timeMs, Live of, long end) throws IOException, InterruptedException {
+        String directory = directory(timeMs, of, end);
+        var file = new SegmentBuilder<>(of.topic(), of.count());
+        long[] at = {0};
+        BaselineSource.Sink sink = event -> {
+            if (file.isFull() && at[0] + 1 < end) {
+                files.add(directory, generation, at[0], at[0] + 1, timeMs, file.finish());
+                at[0]++;
+            }
+            file.addState(event, of.partition(), at[0], timeMs);
+        };
+        if (!of.topic().equals(Topics.ACCESS_LOG)) {
+            state.read(of.topic(), of.partition(), of.count(), sink);
+        }
+        files.add(directory, generation, at[0], end, timeMs, file.finish());
+    }
+
+    private void mark(BaselineMarker marker) throws IOException, InterruptedException {
+        var _ = root.create(FileArchive.MARKERS + marker, SegmentBuilder.encode(List.of()));
+        cover.run();
+    }
+
+    private int deleteBaselines(List<String> stored, Set<Long> kept) throws IOException {
+        List<String> names = stored.stream().filter(name -> !kept.contains(FileArchive.baselineMs(name))).toList();
+        for (String name : names) {
+            root.delete(name);
+        }
+        return names.size();
     }
 
     private int delete(String directory, SegmentIndex index, List<SegmentName> expired)
@@ -287,7 +259,8 @@ public final class ArchiveExpiry {
         List<SegmentName> deleted = withoutEndMarker(index, expired);
         if (!deleted.isEmpty() && deleted.size() == index.fileCount()) {
             // An empty file keeps the archive's end, after which the writer continues.
-            addMarker(directory, index, index.end(index.generation()).orElseThrow(), 0);
+            long end = index.end(index.generation()).orElseThrow();
+            files.add(directory, index.generation(), end, end, 0, SegmentBuilder.encode(List.of()));
         }
         for (SegmentName name : deleted) {
             files.delete(directory, name);
@@ -303,28 +276,4 @@ public final class ArchiveExpiry {
         return hasMarker ? names.subList(0, names.size() - 1) : names;
     }
 
-    private record KafkaLog(LogReader reader, RecordCursor cursor) implements LiveLog {
-        @Override
-        public int partitionCount(Topic<?> topic) {
-            return reader.partitions(topic.name()).size();
-        }
-
-        @Override
-        public long start(Topic<?> topic, int partition) {
-            TopicPartition of = new TopicPartition(topic.name(), partition);
-            return reader.beginningOffsets(List.of(of)).getOrDefault(of, 0L);
-        }
-
-        @Override
-        public void read(Topic<?> topic, int partition, Consumer<Object> sink) {
-            int count = partitionCount(topic);
-            RecordDecoder<?> decoder = RecordDecoder.strict(topic, () -> count);
-            var _ = cursor.open(new TopicPartition(topic.name(), partition));
-            for (var record = cursor.from(cursor.beginning());
-                    record != null;
-                    record = cursor.from(record.offset() + 1)) {
-                decoder.read(record).ifPresent(sink);
-            }
-        }
-    }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.backup.archive;
 
-import io.cyxcloud.backup.archive.core.BaselineIndex;
+import io.cyxcloud.backup.archive.core.BaselineMarker;
 import io.cyxcloud.backup.archive.core.SegmentIndex;
 import io.cyxcloud.backup.archive.core.SegmentIndex.Slice;
 import io.cyxcloud.backup.archive.core.SegmentName;
@@ -11,6 +11,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,12 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The archive in a {@link BackupStore}, as files named {@code archive/TOPIC/PARTITION/} and a
- * {@link SegmentName}. A baseline is in {@code archive/TOPIC/baseline-PARTITION/END/}. Every file
+ * {@link SegmentName}. A baseline is in {@code archive/baselines/TIME/TOPIC/PARTITION/END/}. Every file
  * is verified when it is read. Blocking and thread-safe.
  */
 public final class FileArchive implements LogArchive {
     /** The directory of the archive in its store. */
     public static final String DIRECTORY = "archive/";
+
+    static final String BASELINES = DIRECTORY + "baselines/";
+    static final String MARKERS = DIRECTORY + "baseline-markers/";
 
     /** Spares a sequential reader one listing per file. Far shorter than a reconciliation. */
     private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
@@ -43,7 +47,7 @@ public final class FileArchive implements LogArchive {
         String directory =
                 query.baselineEnd() == 0
                         ? directory(query.topic().baseName(), query.partition())
-                        : baselineDirectory(query.topic(), query.partition(), query.baselineEnd());
+                        : baselineDirectory(query.sinceMs(), query.topic(), query.partition()) + query.baselineEnd() + "/";
         long nowNs = System.nanoTime();
         listings.values().removeIf(listing -> nowNs - listing.expiresNs() > 0);
         Listing cached = listings.get(directory);
@@ -72,7 +76,9 @@ public final class FileArchive implements LogArchive {
 
     @Override
     public Optional<Baseline> baseline(Topic<?> topic, int partition) throws IOException {
-        return listBaselines(topic, partition).newest();
+        long timeMs = activeMs();
+        long end = baselineEnd(timeMs, topic, partition);
+        return end == 0 ? Optional.empty() : Optional.of(new Baseline(end, timeMs));
     }
 
     /**
@@ -89,34 +95,29 @@ public final class FileArchive implements LogArchive {
         return DIRECTORY + topic + "/" + partition + "/";
     }
 
-    static String baselineDirectory(Topic<?> topic, int partition, long end) {
-        return baselinesDirectory(topic, partition) + end + "/";
+    static String baselineDirectory(long timeMs, Topic<?> topic, int partition) {
+        return BASELINES + timeMs + "/" + topic.baseName() + "/" + partition + "/";
     }
 
-    private static String baselinesDirectory(Topic<?> topic, int partition) {
-        return baselinesPrefix(topic) + partition + "/";
+    /** Returns the time of the baseline that a file or a marker belongs to. */
+    static long baselineMs(String name) {
+        return Long.parseLong(name.split("/", 4)[2].split("-", 2)[0]);
     }
 
-    private static String baselinesPrefix(Topic<?> topic) {
-        return DIRECTORY + topic.baseName() + "/baseline-";
+    /** Returns the markers, oldest first. */
+    List<BaselineMarker> markers() throws IOException {
+        return root.under(MARKERS).list("").stream().flatMap(name -> BaselineMarker.parse(name).stream()).toList();
     }
 
-    Set<Integer> partitionsWithBaseline(Topic<?> topic) throws IOException {
-        String prefix = baselinesPrefix(topic);
-        Set<Integer> partitions = new TreeSet<>();
-        root.forEachName(
-                prefix,
-                name ->
-                        partitions.add(
-                                Integer.valueOf(name.substring(prefix.length()).split("/", 2)[0])));
-        return partitions;
+    /** Returns the time of the baseline from which readers start, or 0. */
+    long activeMs() throws IOException {
+        return markers().stream().filter(BaselineMarker::isActive).mapToLong(BaselineMarker::timeMs).max().orElse(0);
     }
 
-    BaselineIndex listBaselines(Topic<?> topic, int partition) throws IOException {
-        BackupStore baselines = root.under(baselinesDirectory(topic, partition));
-        BaselineIndex index = new BaselineIndex(baselines.list(""));
-        // A listing is not a snapshot. During a replacement, it can miss files of both baselines.
-        return index.newest().isPresent() ? index : new BaselineIndex(baselines.list(""));
+    /** Returns the offset at which a reader continues after the baseline of a time, or 0. */
+    long baselineEnd(long timeMs, Topic<?> topic, int partition) throws IOException {
+        List<String> names = timeMs == 0 ? List.of() : root.under(baselineDirectory(timeMs, topic, partition)).list("");
+        return names.isEmpty() ? 0 : Long.parseLong(names.getFirst().split("/", 2)[0]);
     }
 
     SegmentIndex list(String directory) throws IOException {

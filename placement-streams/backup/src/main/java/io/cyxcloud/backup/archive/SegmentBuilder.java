@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.archive;
 
+import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
@@ -28,6 +29,7 @@ final class SegmentBuilder<T> {
 
     private final Topic<T> topic;
     private final RecordDecoder<T> decoder;
+    private final AvroCodec<T> codec;
     private final Redactor<T> redactor;
     private final List<LoggedRecord> records = new ArrayList<>();
     private long sizeBytes;
@@ -35,6 +37,7 @@ final class SegmentBuilder<T> {
     SegmentBuilder(Topic<T> topic, int partitionCount) {
         this.topic = topic;
         this.decoder = RecordDecoder.strict(topic, () -> partitionCount);
+        this.codec = AvroCodec.strict(topic.valueType());
         this.redactor = new Redactor<>(topic);
     }
 
@@ -54,12 +57,11 @@ final class SegmentBuilder<T> {
             case Decoded.Valid<T> valid -> {
                 Optional<byte[]> redacted = redactor.redact(valid.value());
                 byte[] value = redacted.orElse(record.value());
-                LoggedHeader marker = ArchivedRecords.OMITTED_MARKER;
                 add(
                         record,
                         ArchivedRecords.storedKey(record.key(), valid.value()),
                         Bytes.copyOf(value),
-                        redacted.isPresent() ? List.of(marker, REDACTED) : List.of(marker));
+                        headers(redacted.isPresent()));
             }
             case Decoded.Foreign<T> _ -> add(record, null, null, List.of(REDACTED));
             case Decoded.Padding<T> _, Decoded.Newer<T> _ -> {}
@@ -67,8 +69,20 @@ final class SegmentBuilder<T> {
         return !(decoded instanceof Decoded.Newer);
     }
 
-    /** Adds a record of another archive file, as it is stored there. */
-    void addStored(LoggedRecord record) {
+    /** Adds an event of a baseline, which has no key. */
+    void addState(Object event, int partition, long offset, long timeMs) {
+        T value = topic.valueType().cast(event);
+        Optional<byte[]> redacted = redactor.redact(value);
+        Bytes stored = Bytes.copyOf(redacted.orElseGet(() -> codec.encode(value)));
+        addStored(new LoggedRecord(topic.baseName(), partition, offset, timeMs, Bytes.EMPTY, stored, headers(redacted.isPresent())));
+    }
+
+    private static List<LoggedHeader> headers(boolean isRedacted) {
+        LoggedHeader marker = ArchivedRecords.OMITTED_MARKER;
+        return isRedacted ? List.of(marker, REDACTED) : List.of(marker);
+    }
+
+    private void addStored(LoggedRecord record) {
         records.add(record);
         sizeBytes += record.size();
     }

@@ -2,6 +2,7 @@ package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.archive.ArchiveWriter;
+import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.BackupFile;
@@ -16,11 +17,14 @@ import io.cyxcloud.placement.checkpoint.core.KeptCheckpoints;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
@@ -64,6 +68,9 @@ final class CheckpointCycle {
     private long nextArchiveNs = System.nanoTime();
     private long nextExpireNs = System.nanoTime();
 
+    /** Short at first, because the disks report lost files soon after a recovery. */
+    private long expirePauseMs = 30_000;
+
     /** The number of this leader's checkpoint that failed before its manifest; 0 if none did. */
     private long abandoned;
 
@@ -93,15 +100,7 @@ final class CheckpointCycle {
         this.archive =
                 new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
         this.expiry =
-                new ArchiveExpiry(
-                        context.files(),
-                        context.config().archiveRetention(),
-                        context.config()
-                                .archiveRetention()
-                                .dividedBy(ArchiveExpiry.REWRITES_PER_RETENTION),
-                        context.tempDirectory().resolve("baseline"),
-                        progress::proceed,
-                        this::cover);
+new ArchiveExpiry(new ObservedStore(context.files(), progress), context.config().archiveRetention(), backup.id().generation(), this::snapshot, this::cover);
     }
 
     /** Measures the log. */
@@ -363,18 +362,35 @@ final class CheckpointCycle {
         }
         truncation.restoreRewritten(progress);
         if (System.nanoTime() - nextExpireNs >= 0) {
-            // Scheduled first, so that a compaction that fails does not stop truncation.
-            nextExpireNs =
-                    System.nanoTime()
-                            + Math.min(
-                                            EXPIRE_INTERVAL_MAX.toMillis(),
-                                            context.config().archiveRetention().toMillis() / 4)
-                                    * 1_000_000;
-            changed |= expiry.expire(context.kafka(), System.currentTimeMillis()) > 0;
+            // Scheduled first, so that a baseline that fails does not stop truncation.
+            long retentionMs = context.config().archiveRetention().toMillis();
+            long pauseMs = retentionMs == 0 ? expirePauseMs : Math.min(expirePauseMs, retentionMs / 4);
+            nextExpireNs = System.nanoTime() + pauseMs * 1_000_000;
+            expirePauseMs = Math.min(2 * expirePauseMs, EXPIRE_INTERVAL_MAX.toMillis());
+            changed |= expiry.expire(context.kafka(), System.currentTimeMillis(), lostFiles()) > 0;
         }
         if (changed) {
             cover();
         }
+    }
+
+    private Set<String> lostFiles() throws IOException, InterruptedException {
+        Set<String> lost = new HashSet<>();
+        for (String name : context.files().list(FileArchive.DIRECTORY)) {
+            if (context.files().isLost(name)) {
+                lost.add(name);
+            }
+            progress.proceed();
+        }
+        return lost;
+    }
+
+    private CheckpointEvents snapshot() throws IOException, InterruptedException {
+        long before = steps.lastNumber();
+        var _ = write(false);
+        CheckpointManifest written = newest().filter(checkpoint -> checkpoint.number() > before).orElseThrow(() -> new IOException("the new checkpoint is damaged"));
+        Path scratch = context.tempDirectory().resolve("baseline");
+        return new CheckpointEvents(backup, written, System.currentTimeMillis(), archived, scratch, progress);
     }
 
     /** Truncates the log and deletes files, and returns the names of those. */

@@ -44,12 +44,14 @@ import io.cyxcloud.placement.selection.core.FaultTolerance;
 import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -184,6 +186,28 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
                     Content old = read(name).orElse(null);
                     return old != null && replace(name, old.row(), old.bytes());
                 });
+    }
+
+    /**
+     * Returns whether a file is known to be lost for good. It is read only if the metadata shows
+     * too few shards.
+     */
+    public boolean isLost(String name) {
+        try {
+            var _ = call("check " + name, () -> row(name).filter(this::hasShards).isPresent() || read(name).isPresent());
+            return false;
+        } catch (IOException | OperatorException e) {
+            return e instanceof OperatorException;
+        }
+    }
+
+    private boolean hasShards(ObjectRow row) {
+        return metadata.chunks(manifest(row).stream(), 0, 1).stream().anyMatch(chunk -> {
+            BitSet shards = new BitSet();
+            shards.set(0, chunk.scheme().totalShards());
+            chunk.health().missing().forEach(shards::clear);
+            return chunk.scheme().isDecodable(shards);
+        });
     }
 
     /** Returns the names of the complete writes on the disks that belong to no file. */

@@ -235,13 +235,18 @@ public final class LogBackup {
      * @throws OperatorException if a file is missing or damaged
      */
     public void readRows(StoreImage image, BiConsumer<byte[], byte[]> sink) throws IOException {
-        RowCursor all = new RowMerge(image.runs().stream().map(run -> rows(run.files())).toList());
+        RowCursor all = rows(image);
         for (var row = all.next(); row != null; row = all.next()) {
             byte[] value = row.value();
             if (value != null) {
                 sink.accept(row.key(), value);
             }
         }
+    }
+
+    /** Reads an image in key order, including deletions. Throws like {@link #content}. */
+    public RowCursor rows(StoreImage image) throws IOException {
+        return new RowMerge(image.runs().stream().map(run -> rows(run.files())).toList());
     }
 
     /** Reads files in turn, and holds one of them in memory. Throws like {@link #content}. */

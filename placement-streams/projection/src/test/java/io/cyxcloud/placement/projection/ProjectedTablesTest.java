@@ -189,7 +189,7 @@ class ProjectedTablesTest {
             reference.fold(records, UnaryOperator.identity());
             tables.fold(records.subList(0, 500), UnaryOperator.identity());
             for (int round = 0; round < 2; round++) {
-                Baselines baselines = new CompactedLog(records, random).baselines();
+                Baselines baselines = new RandomBaselines(records, random).baselines();
                 Map<String, List<String>> before = tables.rows();
                 int step = 1 + random.nextInt(2);
                 assertThatThrownBy(() ->
@@ -207,14 +207,7 @@ class ProjectedTablesTest {
 
     private void assertSameState(TestSchema one, TestSchema other) throws SQLException {
         for (Table table : ProjectedTopics.STATE_TABLES) {
-            // A baseline drops the release of a chunk that has no placement.
-            String rows =
-                    "select t::text from %s t %s order by 1"
-                            .formatted(
-                                    table,
-                                    table.name().equals("chunks")
-                                            ? "where placed_at is not null"
-                                            : "");
+String rows = "select t::text from %s t order by 1".formatted(table);
             assertThat(one.query(rows))
                     .as("%s, -Dseed=%d", table, seed)
                     .isEqualTo(other.query(rows));

@@ -1,11 +1,17 @@
 package io.cyxcloud.placement.chunk;
 
+import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.ShardHolder;
+import io.cyxcloud.events.chunk.ShardState;
+import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
+import io.cyxcloud.placement.chunk.core.ChunkTransition;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
 import java.nio.ByteBuffer;
@@ -14,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the chunk rows in the chunk store's changelog. Pure. */
@@ -31,6 +38,28 @@ public final class ChunkChangelog {
         ByteBuffer bytes = ByteBuffer.wrap(key, 1, KEY_BYTES - 1);
         StreamId stream = new StreamId(new UUID(bytes.getLong(), bytes.getLong()));
         return Optional.of(new ChunkId(stream, bytes.getInt()));
+    }
+
+    /** Reconstructs the latest chunk events from a chunk's row. */
+    public static List<ChunkEvent> health(ChunkId chunk, byte[] value) {
+        return ChunkTransition.restate(chunk, ChunkView.CHUNK.decode(value));
+    }
+
+    /**
+     * Reconstructs the acknowledgements of a chunk's stored shards, without their hashes, and with
+     * the time of the placement.
+     *
+     * @param unplacedBytes returns the shard size if the row has not folded its placement
+     */
+    public static List<ShardStored> shards(ChunkId chunk, byte[] value, IntSupplier unplacedBytes) {
+        ChunkRow row = ChunkView.CHUNK.decode(value);
+        ChunkShape shape = row.shape();
+        int size = shape == null ? unplacedBytes.getAsInt() : shape.shardSizeBytes();
+        long atMs = shape == null ? 0 : shape.placedMs();
+        return row.holders().stream()
+                .filter(copy -> copy.state() == ShardState.STORED)
+                .map(copy -> new ShardStored(new ShardId(chunk, copy.index()), copy.disk(), size, Bytes.EMPTY, atMs))
+                .toList();
     }
 
     /** Returns whether a chunk's row has folded a placement. */

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnnotationTables {
     static final AvroCodec<AnnotationRow> ANNOTATION = AvroCodec.strict(AnnotationRow.class);
-    private static final AvroCodec<StoredSize> TOTAL = AvroCodec.strict(StoredSize.class);
+    static final AvroCodec<StoredSize> TOTAL = AvroCodec.strict(StoredSize.class);
 
     private final Rows rows;
     private final BodyTables bodies;

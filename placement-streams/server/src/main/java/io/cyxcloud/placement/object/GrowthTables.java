@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * requires. Only the task's thread writes. Any thread may read the layout.
  */
 public final class GrowthTables {
-    private static final AvroCodec<LayoutRow> LAYOUT = AvroCodec.strict(LayoutRow.class);
+    static final AvroCodec<LayoutRow> LAYOUT = AvroCodec.strict(LayoutRow.class);
 
     private final Rows rows;
     private final int partition;

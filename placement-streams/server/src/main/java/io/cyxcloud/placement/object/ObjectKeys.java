@@ -506,6 +506,11 @@ final class ObjectKeys {
                 .key();
     }
 
+    static UploadId partUpload(Bytes row) {
+        ByteBuffer id = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES - 2, UUID_BYTES);
+        return new UploadId(new UUID(id.getLong(), id.getLong()));
+    }
+
     /** Extracts the object key from the key of a part. */
     static String partKey(Bytes row) {
         return escapedKey(row, UUID_BYTES + 2);

@@ -78,7 +78,7 @@ class ChunkCountsTest {
 
         assertThat(at.metadata.chunkCounts(0).counts())
                 .containsExactly(
-                        new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 0, List.of()));
+                        new ChunkCount(ChunkCoding.UNKNOWN, 0, -1, false, 1, 0, List.of(), false));
     }
 
     @Test

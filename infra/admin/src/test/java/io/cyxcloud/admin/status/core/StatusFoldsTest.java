@@ -283,7 +283,7 @@ class StatusFoldsTest {
                 false,
                 chunks,
                 chunks,
-                List.of());
+                List.of(), false);
     }
 
     private static ClusterMap map(long epoch, int disks, DiskHealth firstDiskHealth) {

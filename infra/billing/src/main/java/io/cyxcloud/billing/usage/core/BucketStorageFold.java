@@ -107,8 +107,9 @@ final class BucketStorageFold {
      */
     private void replaceNull(BucketId bucket, byte[] object, long sequence, long atMs) {
         byte[] known = row(NULL_SEQUENCE, object, 0);
-        remove(bucket, object, sizes.get(known), atMs);
-        if (sequence > 0) {
+        long previous = sizes.get(known);
+        remove(bucket, object, previous, atMs);
+        if (sequence != previous) {
             sizes.put(known, sequence);
         }
     }

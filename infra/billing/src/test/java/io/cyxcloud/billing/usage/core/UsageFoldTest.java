@@ -25,7 +25,6 @@ import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.testkit.Compactions;
 import io.cyxcloud.testkit.Seeds;
 import java.util.HashMap;
 import java.util.List;
@@ -75,7 +74,7 @@ class UsageFoldTest {
         }
     }
 
-    /** Each partition expires up to its own offset before the day, in two rounds. */
+    /** A reader repeats the records that a baseline includes beyond its end. */
     @Test
     void baselinesGiveExactStatementsForLaterDays() {
         for (int log = 0; log < LOGS; log++) {
@@ -85,19 +84,14 @@ class UsageFoldTest {
                 for (int round = 0; round < 2; round++) {
                     long before =
                             partition.stream().filter(at -> at.atMs() < day.beginMs()).count();
-                    compact(partition.subList(0, random.nextInt((int) before + 1)));
+                    int cut = random.nextInt((int) before + 1);
+ partition.addAll(cut, List.copyOf(partition.subList(random.nextInt(cut + 1), cut)));
                 }
             }
             assertThat(fold(usage, DayRange.of(day, day)))
                     .as("-Dseed=%d, log %d", seed, log)
                     .containsExactly(usage.statement(day));
         }
-    }
-
-    private static void compact(List<TimedEvent> events) {
-        List<TimedEvent> kept = Compactions.keep(events, TimedEvent::event, List.of());
-        events.clear();
-        events.addAll(kept);
     }
 
     private List<UsageStatement> fold(RandomUsage usage, DayRange days) {

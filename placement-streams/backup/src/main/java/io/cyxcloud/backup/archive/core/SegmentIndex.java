@@ -93,21 +93,6 @@ public final class SegmentIndex {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** Returns the offset after the part of the sequence that these files hold, or 0. */
-    public long endOf(Collection<SegmentName> names) {
-        Set<SegmentName> selected = new HashSet<>(names);
-        return slices.stream()
-                .filter(slice -> selected.contains(slice.file()))
-                .mapToLong(Slice::to)
-                .max()
-                .orElse(0);
-    }
-
-    /** Returns the lowest offset at which a file begins, or 0. */
-    public long start() {
-        return files.stream().mapToLong(SegmentName::from).min().orElse(0);
-    }
-
     /** Returns the sequence from an offset to before another. */
     public List<Slice> slices(long from, long to) {
         return slices.stream()

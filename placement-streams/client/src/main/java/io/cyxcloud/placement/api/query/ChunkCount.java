@@ -39,26 +39,6 @@ public record ChunkCount(
         }
     }
 
-    /** Creates a count that is not of {@link #lostBackup}. */
-    public ChunkCount(
-            ChunkCoding coding,
-            int availableCount,
-            int lossesSurvived,
-            boolean settling,
-            long chunkCount,
-            long dataBytes,
-            List<Integer> domainsSurvived) {
-        this(
-                coding,
-                availableCount,
-                lossesSurvived,
-                settling,
-                chunkCount,
-                dataBytes,
-                domainsSurvived,
-                false);
-    }
-
     /** Returns how many domains of a kind may be lost; 0 if that is unknown. */
     public int survived(FailureDomain kind) {
         return domainsSurvived.isEmpty()

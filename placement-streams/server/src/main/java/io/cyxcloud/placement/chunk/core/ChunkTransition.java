@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.placement.row.ChunkRow;
 import io.cyxcloud.placement.row.ChunkShape;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,25 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
         }
         @Nullable ChunkHealth emitted = shardsInFlight ? null : current;
         return new ChunkTransition(after.withEmittedHealth(emitted), events);
+    }
+
+    /** Returns events that state the health which was last emitted for a row. */
+    public static List<ChunkEvent> restate(ChunkId chunk, ChunkRow row) {
+        ChunkHealth health = row.emittedHealth();
+        if (row.released()) {
+            return List.of(new ChunkEvent.ChunkReleased(chunk));
+        } else if (health == null || row.shape() == null) {
+            return ChunkHealthEvaluator.hasQuorum(row) ? List.of(new QuorumSatisfied(chunk, row.storedMax())) : List.of();
+        }
+        ChunkLayout layout = layout(row, row.shape());
+        BitSet available = ChunkHealthEvaluator.stored(row.holders());
+        health.missing().forEach(available::clear);
+        boolean lost = !layout.scheme().isDecodable(available);
+        List<ChunkEvent> events = new ArrayList<>(healthEvents(chunk, health, health.missing().isEmpty(), lost, layout));
+        if (!health.draining().isEmpty()) {
+            events.add(new ShardsDraining(chunk, health.draining(), health.availableCount(), layout));
+        }
+        return events;
     }
 
     private static boolean hasRetired(ChunkRow row) {

@@ -153,7 +153,7 @@ class ChunkTallyTest {
                 settling,
                 chunks,
                 1_000 * chunks,
-                List.of());
+                List.of(), false);
     }
 
     private void add(ChunkRow row, UnavailableDisks unavailable) {

@@ -5,13 +5,15 @@ import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.log.LogArchive.Baseline;
+import io.cyxcloud.events.log.LogArchive.Segment;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
-import io.cyxcloud.testkit.Compactions;
+import io.cyxcloud.s3.protocol.core.Query;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,30 +23,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** The baselines of a log in which each partition has expired up to a random offset. */
-final class CompactedLog implements LogArchive {
-    private static final Map<Topic<?>, AvroCodec<?>> CODECS = new ConcurrentHashMap<>();
-
+/** Baselines that end at random offsets, and include a random number of later records. */
+final class RandomBaselines implements LogArchive {
     private final Map<TopicPartition, Baseline> baselines = new HashMap<>();
     private final Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> kept = new HashMap<>();
 
-    CompactedLog(List<ConsumerRecord<byte[], byte[]>> log, Random random) {
+    RandomBaselines(List<ConsumerRecord<byte[], byte[]>> log, Random random) {
         for (Topic<?> topic : ProjectedTopics.STATE) {
             for (int partition = 0; partition < RandomLog.PARTITIONS; partition++) {
                 var records = records(log, topic, partition);
                 int end = random.nextInt(records.size() + 1);
                 if (end > 0) {
                     var of = new TopicPartition(topic.name(), partition);
-                    // Placements get no releases: this log places a chunk again after its release.
-                    List<Object> related =
-                            topic.equals(Topics.CHUNK_EVENTS)
-                                    ? events(records(log, Topics.PLACEMENTS, partition))
-                                    : List.of();
-                    baselines.put(of, new Baseline(end, 1));
-                    kept.put(
-                            of,
-                            Compactions.keep(
-                                    records.subList(0, end), CompactedLog::event, related));
+baselines.put(of, new Baseline(end, 1));
+kept.put(of, records.subList(0, random.nextInt(end, records.size() + 1)));
                 }
             }
         }
@@ -63,7 +55,7 @@ final class CompactedLog implements LogArchive {
                         new LoggedRecord(
                                 query.topic().baseName(),
                                 record.partition(),
-                                record.offset(),
+                                Math.min(record.offset(), query.baselineEnd() - 1),
                                 record.timestamp(),
                                 Bytes.copyOf(record.key()),
                                 Bytes.copyOf(record.value()),
@@ -86,13 +78,4 @@ final class CompactedLog implements LogArchive {
                 .toList();
     }
 
-    private static List<Object> events(List<ConsumerRecord<byte[], byte[]>> records) {
-        return records.stream().map(CompactedLog::event).toList();
-    }
-
-    private static Object event(ConsumerRecord<byte[], byte[]> record) {
-        Topic<?> topic = ArchivedTopics.find(record.topic()).orElseThrow();
-        return CODECS.computeIfAbsent(topic, _ -> AvroCodec.strict(topic.valueType()))
-                .decode(record.value());
-    }
 }
