@@ -48,7 +48,11 @@ public record IntegrityState(
                             ? new IntegrityState(
                                     started.generation(), true, null, List.of(), recoveredMs)
                             : this;
-            case IntegrityEvent.LogResumed resumed -> current && !reconciling ? new IntegrityState(generation, false, finding, commandEnds, resumed.atMs()) : this;
+            case IntegrityEvent.LogResumed resumed ->
+                    current && !reconciling
+                            ? new IntegrityState(
+                                    generation, false, finding, commandEnds, resumed.atMs())
+                            : this;
             case ReconcileFinished finished ->
                     current
                             ? new IntegrityState(

@@ -53,7 +53,10 @@ public record Baselines(@Nullable LogArchive archive, Map<TopicPartition, Baseli
         return findBeyond(kafka, topics, partition -> positions.getOrDefault(partition, 0L));
     }
 
-    private static Baselines findBeyond(KafkaAccess kafka, Collection<Topic<?>> topics, ToLongFunction<TopicPartition> positions) {
+    private static Baselines findBeyond(
+            KafkaAccess kafka,
+            Collection<Topic<?>> topics,
+            ToLongFunction<TopicPartition> positions) {
         LogArchive archive = kafka.archive();
         Map<TopicPartition, Baseline> found = new HashMap<>();
         if (archive == null) {

@@ -22,7 +22,8 @@ class IntegrityStateTest {
         var resumed = new IntegrityEvent.LogResumed(1, 9);
         IntegrityState started = fold(new ReconcileStarted(1, 2));
         assertThat(started.apply(resumed)).isEqualTo(started);
-        assertThat(started.apply(new ReconcileFinished(1, 3, List.of(7L))).apply(resumed)).isEqualTo(new IntegrityState(1, false, null, List.of(7L), 9));
+        assertThat(started.apply(new ReconcileFinished(1, 3, List.of(7L))).apply(resumed))
+                .isEqualTo(new IntegrityState(1, false, null, List.of(7L), 9));
     }
 
     @Test

@@ -74,7 +74,14 @@ class ReencodePassTest {
     private static ReencodePass pass(ReencodePass.Streams streams) {
         var outdated =
                 new ChunkCount(
-                        ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 1, List.of(), false);
+                        ChunkCoding.of(StorageClass.STANDARD),
+                        14,
+                        4,
+                        false,
+                        1,
+                        1,
+                        List.of(),
+                        false);
         List<StreamId> ids =
                 Stream.generate(() -> new StreamId(new UUID(1, 1))).limit(2 * IN_FLIGHT).toList();
         Map<String, Object> responses =

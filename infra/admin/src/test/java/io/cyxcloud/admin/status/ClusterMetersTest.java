@@ -16,7 +16,8 @@ class ClusterMetersTest {
     @CsvSource({"4, false, healthy", "4, true, unknown", "1, true, lost"})
     void noChunkIsHealthyDuringARecount(int shardCount, boolean isRecounting, String state) {
         var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(2, 2), List.of());
-        var count = new ChunkCount(coding, shardCount, shardCount - 2, false, 1, 1, List.of(), false);
+        var count =
+                new ChunkCount(coding, shardCount, shardCount - 2, false, 1, 1, List.of(), false);
         assertThat(ClusterMeters.state(count, isRecounting)).isEqualTo(state);
     }
 

@@ -35,7 +35,14 @@ class ClusterStatusReaderTest {
     void theBacklogOfReencodingIsUnknownDuringARecount(boolean isRecounting, Long bytes) {
         var wide =
                 new ChunkCount(
-                        ChunkCoding.of(StorageClass.STANDARD), 14, 4, false, 1, 700, List.of(), false);
+                        ChunkCoding.of(StorageClass.STANDARD),
+                        14,
+                        4,
+                        false,
+                        1,
+                        700,
+                        List.of(),
+                        false);
         ClusterMap oneDisk = map(DiskHealth.HEALTHY);
         var count = new ClusterStatusReader.Count(List.of(wide), isRecounting, 0, oneDisk);
         assertThat(count.outdatedBytes(oneDisk).orElse(null)).isEqualTo(bytes);

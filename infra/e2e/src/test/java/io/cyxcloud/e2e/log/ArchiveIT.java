@@ -279,7 +279,8 @@ class ArchiveIT {
         var down = new QueryEndpoint("127.0.0.1", 1);
         TlsFiles projection = authority.issue("projection", "p");
         TlsFiles disk = authority.issue("disk", "n");
-        Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, 0, end);
+        long timeMs = end == 0 ? 0 : baselines(history()).completeSinceMs() - 1;
+        Query query = new Query(Topics.OBJECT_EVENTS, 0, 10_001, Long.MAX_VALUE, timeMs, end);
         try (var server =
                         new QueryServer(
                                 endpoint, authority.issue("metadata", "m"), new NoMetadata(), 2);
@@ -433,10 +434,7 @@ class ArchiveIT {
 
     private int expire() throws IOException, InterruptedException {
         return new ArchiveExpiry(
-                        store(),
-                        RETENTION,
-                        0, () -> LoggedState.of(history()),
-                        () -> {})
+                        store(), RETENTION, 0, () -> LoggedState.of(history(), store()), () -> {})
                 .expire(kafka, Long.MAX_VALUE, Set.of());
     }
 

@@ -1,6 +1,8 @@
 package io.cyxcloud.e2e.log;
 
 import io.cyxcloud.backup.archive.BaselineSource;
+import io.cyxcloud.backup.archive.FileArchive;
+import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -11,35 +13,38 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
-/** Stands in for a checkpoint where no fold runs: all events so far create the state. */
-record LoggedState(long timeMs, Map<String, List<Long>> ends, List<EventFeed.Entry> entries) implements BaselineSource.Snapshot {
-    static LoggedState of(KafkaAccess history) {
+/** Stands in for a checkpoint where no fold runs: the archived events create the state. */
+record LoggedState(long timeMs, FileArchive archive, List<EventFeed.Entry> entries)
+        implements BaselineSource.Snapshot {
+    static LoggedState of(KafkaAccess history, BackupStore store) {
         var topics = ArchivedTopics.WITH_BASELINE;
         Map<Topic<?>, Long> times = new HashMap<>();
         topics.forEach(topic -> times.put(topic, 0L));
         List<EventFeed.Entry> entries = new ArrayList<>();
         EventFeed feed = new EventFeed(history, times);
         try {
-            var ends = feed.endOffsets();
             feed.drainBaselines(Baselines.find(history, topics), entries::add);
-            feed.drain(ends, entries::add);
-            return new LoggedState(System.currentTimeMillis(), ends, entries);
+            feed.drain(entries::add);
+            return new LoggedState(System.currentTimeMillis(), new FileArchive(store), entries);
         } finally {
             feed.closeIdle();
         }
     }
 
     @Override
-    public long end(Topic<?> topic, int partition) {
-        return Objects.requireNonNull(ends.get(topic.name())).get(partition);
+    public long end(Topic<?> topic, int partition) throws IOException {
+        return archive.end(topic.baseName(), partition);
     }
 
     @Override
-    public void read(Topic<?> topic, int partition, int count, BaselineSource.Sink sink) throws IOException {
+    public void read(Topic<?> topic, int partition, int count, BaselineSource.Sink sink)
+            throws IOException {
+        long end = end(topic, partition);
         for (EventFeed.Entry entry : entries) {
-            if (entry.topic().equals(topic) && entry.record().partition() == partition) {
+            if (entry.topic().equals(topic)
+                    && entry.position().partition() == partition
+                    && entry.position().offset() < end) {
                 sink.accept(entry.value());
             }
         }

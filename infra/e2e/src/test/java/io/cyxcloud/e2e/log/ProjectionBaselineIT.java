@@ -162,7 +162,8 @@ class ProjectionBaselineIT {
                 new ArchiveExpiry(
                         store,
                         Duration.ofMillis(1),
-                        0, () -> LoggedState.of(kafka),
+                        0,
+                        () -> LoggedState.of(kafka, store),
                         () -> {});
         await().atMost(WAIT_MAX)
                 .pollInSameThread()

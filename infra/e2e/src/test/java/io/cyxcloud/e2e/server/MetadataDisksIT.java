@@ -112,8 +112,14 @@ class MetadataDisksIT {
 
                 options.removeLast();
                 options.removeLast();
-                options.addAll(
-                        List.of("--resume=m1-d5,m1-d6", "--accept-loss", "--without-backup"));
+                List<String> resume = new ArrayList<>(options);
+                resume.addAll(List.of("--resume=m1-d5,m1-d6", "--accept-loss", "--without-backup"));
+                server.start(resume);
+                // It crashes between the loss and the fences, and restarts without these options.
+                await().atMost(TestServer.WAIT_MAX)
+                        .until(() -> server.output().contains("as its only voter"));
+                server.kill();
+                assertThat(ssds.getFirst()).isDirectoryRecursivelyContaining("glob:**/fence-due");
                 server.start(options);
                 await().atMost(TestServer.WAIT_MAX)
                         .ignoreExceptions()

@@ -3,8 +3,6 @@ package io.cyxcloud.server.machine;
 import io.cyxcloud.backup.restore.LogWriter;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.IntegrityEvent;
-import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
-import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -87,7 +85,9 @@ final class ResumeFence {
             // Once this is acknowledged, all earlier records are visible.
             try (var log = new EventLog(kafka, "cyxcloud-resume", EventLog.Limits.LOW_LATENCY)) {
                 var _ = log.appendPadding(Topics.LOG_INTEGRITY, 0).get();
-                var event = new IntegrityEvent.LogResumed(IntegrityView.read(kafka).generation(), nowMs);
+                var event =
+                        new IntegrityEvent.LogResumed(
+                                IntegrityView.read(kafka).generation(), nowMs);
                 var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("resume"), event).get();
             }
             return Optional.empty();

@@ -17,7 +17,8 @@ class RebuildWaitTest {
     void waitsForReadableChunksThatNeedEveryMachine(int availableCount, boolean waits) {
         var coding = new ChunkCoding("STANDARD", RedundancyScheme.reedSolomon(3, 3), List.of());
         var count =
-                new ChunkCount(coding, availableCount, availableCount - 3, false, 1, 1, List.of(), false);
+                new ChunkCount(
+                        coding, availableCount, availableCount - 3, false, 1, 1, List.of(), false);
         assertThat(
                         RebuildWait.isPending(
                                 () -> List.of(new ChunkCountsResponse(List.of(count), false))))

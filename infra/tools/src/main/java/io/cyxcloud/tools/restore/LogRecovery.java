@@ -1,6 +1,5 @@
 package io.cyxcloud.tools.restore;
 
-import io.cyxcloud.backup.archive.ArchiveExpiry;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;

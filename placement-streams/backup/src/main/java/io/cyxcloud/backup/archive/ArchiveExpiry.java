@@ -5,17 +5,13 @@ import io.cyxcloud.backup.archive.core.SegmentIndex;
 import io.cyxcloud.backup.archive.core.SegmentIndex.Slice;
 import io.cyxcloud.backup.archive.core.SegmentName;
 import io.cyxcloud.backup.format.BackupStore;
-import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.log.LogArchive.Baseline;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.RecordCursor;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,11 +19,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -82,7 +76,12 @@ public final class ArchiveExpiry {
      * @param generation that of the log
      * @param cover makes all files part of the recovery point
      */
-    public ArchiveExpiry(BackupStore root, Duration retention, long generation, BaselineSource source, Callback cover) {
+    public ArchiveExpiry(
+            BackupStore root,
+            Duration retention,
+            long generation,
+            BaselineSource source,
+            Callback cover) {
         this.root = root;
         this.files = new FileArchive(root);
         this.retention = retention;
@@ -100,7 +99,8 @@ public final class ArchiveExpiry {
      * @param lost the names of the files that can never be read again
      * @return the number of deleted files
      */
-    public int expire(KafkaAccess kafka, long nowMs, Set<String> lost) throws IOException, InterruptedException {
+    public int expire(KafkaAccess kafka, long nowMs, Set<String> lost)
+            throws IOException, InterruptedException {
         LogReader reader =
                 new LogReader(kafka, Map.of("auto.offset.reset", "none", "fetch.max.wait.ms", 1));
         try (RecordCursor cursor = new RecordCursor(reader, READ_TIMEOUT)) {
@@ -114,15 +114,20 @@ public final class ArchiveExpiry {
             List<Live> log = new ArrayList<>();
             for (Topic<?> topic : ArchivedTopics.ALL) {
                 var starts = reader.beginningOffsets(reader.partitions(topic.name()));
-                starts.forEach((of, start) -> log.add(new Live(topic, of.partition(), starts.size(), start)));
+                starts.forEach((of, start) ->
+                        log.add(new Live(topic, of.partition(), starts.size(), start)));
             }
             return expire(log, () -> startMs + (System.nanoTime() - startNs) / 1_000_000, lost);
         }
     }
 
-    int expire(List<Live> log, LongSupplier clockMs, Set<String> lost) throws IOException, InterruptedException {
+    int expire(List<Live> log, LongSupplier clockMs, Set<String> lost)
+            throws IOException, InterruptedException {
         long sinceMs = retention.isZero() ? 0 : clockMs.getAsLong() - retention.toMillis();
-        List<Live> folded = log.stream().filter(of -> ArchivedTopics.WITH_BASELINE.contains(of.topic())).toList();
+        List<Live> folded =
+                log.stream()
+                        .filter(of -> ArchivedTopics.WITH_BASELINE.contains(of.topic()))
+                        .toList();
         // Listed first, so that a former leader deletes nothing that is written after its checks.
         List<String> stored = new ArrayList<>(root.list(FileArchive.MARKERS));
         stored.addAll(root.list(FileArchive.BASELINES));
@@ -137,7 +142,8 @@ public final class ArchiveExpiry {
             }
         }
         if (!usable.contains(activeMs)) {
-            LOG.warn("The archive has lost events. Usage statements and new projections will start from a later baseline");
+            LOG.warn(
+                    "The archive has lost events. Usage statements and new projections will start from a later baseline");
         }
         int count = 0;
         if (usable.isEmpty()) {
@@ -155,7 +161,10 @@ public final class ArchiveExpiry {
         }
         for (Live of : log) {
             if (ArchivedTopics.expires(of.topic())) {
-                long needed = folded.contains(of) ? Math.min(of.start(), end(nextMs, of)) : Long.MAX_VALUE;
+                long needed =
+                        folded.contains(of)
+                                ? Math.min(of.start(), end(nextMs, of))
+                                : Long.MAX_VALUE;
                 SegmentIndex index = files.list(of.directory());
                 count += delete(of.directory(), index, index.expired(sinceMs, needed));
             }
@@ -176,26 +185,34 @@ public final class ArchiveExpiry {
     }
 
     /** Returns whether a reader gets from a baseline to the records in Kafka. */
-    private boolean isUsable(long timeMs, long writtenIn, List<Live> log, Set<String> lost) throws IOException {
+    private boolean isUsable(long timeMs, long writtenIn, List<Live> log, Set<String> lost)
+            throws IOException {
         for (Live of : log) {
             long end = end(timeMs, of);
             // A reconciliation derives the events in Kafka again, perhaps from fewer commands.
-            boolean mayDiffer = writtenIn < generation && of.topic().equals(Topics.OBJECT_EVENTS) && end > of.start();
-            if (mayDiffer || !isReadable(of, directory(timeMs, of, end), 0, end, lost) || !isReadable(of, of.directory(), end, of.start(), lost)) {
+            boolean mayDiffer =
+                    writtenIn < generation
+                            && of.topic().equals(Topics.OBJECT_EVENTS)
+                            && end > of.start();
+            if (mayDiffer
+                    || !isReadable(of, directory(timeMs, of, end), 0, end, lost)
+                    || !isReadable(of, of.directory(), end, of.start(), lost)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isReadable(Live of, String directory, long from, long to, Set<String> lost) throws IOException {
+    private boolean isReadable(Live of, String directory, long from, long to, Set<String> lost)
+            throws IOException {
         if (from >= to) {
             return true;
         }
         SegmentIndex index = files.list(directory);
         // Every recovery leaves a gap in the access log.
         return (index.covers(from, to) || of.topic().equals(Topics.ACCESS_LOG))
-                && index.slices(from, to).stream().noneMatch(slice -> lost.contains(directory + slice.file()));
+                && index.slices(from, to).stream()
+                        .noneMatch(slice -> lost.contains(directory + slice.file()));
     }
 
     private boolean lacksRecordsBefore(long timeMs, long dueMs, List<Live> log) throws IOException {
@@ -210,7 +227,8 @@ public final class ArchiveExpiry {
     }
 
     /** Writes a baseline, and returns its time. */
-    private long write(List<Live> log, LongSupplier clockMs) throws IOException, InterruptedException {
+    private long write(List<Live> log, LongSupplier clockMs)
+            throws IOException, InterruptedException {
         BaselineSource.Snapshot state = source.take();
         long timeMs = Math.min(state.timeMs(), clockMs.getAsLong() + CLOCK_LEAD_MS_MAX);
         for (Live of : log) {
@@ -224,17 +242,19 @@ public final class ArchiveExpiry {
     }
 
     /** Each file takes one offset, and the last one all that remain. */
-    private void write(BaselineSource.Snapshot state, long timeMs, Live of, long end) throws IOException, InterruptedException {
+    private void write(BaselineSource.Snapshot state, long timeMs, Live of, long end)
+            throws IOException, InterruptedException {
         String directory = directory(timeMs, of, end);
         var file = new SegmentBuilder<>(of.topic(), of.count());
         long[] at = {0};
-        BaselineSource.Sink sink = event -> {
-            if (file.isFull() && at[0] + 1 < end) {
-                files.add(directory, generation, at[0], at[0] + 1, timeMs, file.finish());
-                at[0]++;
-            }
-            file.addState(event, of.partition(), at[0], timeMs);
-        };
+        BaselineSource.Sink sink =
+                event -> {
+                    if (file.isFull() && at[0] + 1 < end) {
+                        files.add(directory, generation, at[0], at[0] + 1, timeMs, file.finish());
+                        at[0]++;
+                    }
+                    file.addState(event, of.partition(), at[0], timeMs);
+                };
         if (!of.topic().equals(Topics.ACCESS_LOG)) {
             state.read(of.topic(), of.partition(), of.count(), sink);
         }
@@ -247,7 +267,10 @@ public final class ArchiveExpiry {
     }
 
     private int deleteBaselines(List<String> stored, Set<Long> kept) throws IOException {
-        List<String> names = stored.stream().filter(name -> !kept.contains(FileArchive.baselineMs(name))).toList();
+        List<String> names =
+                stored.stream()
+                        .filter(name -> !kept.contains(FileArchive.baselineMs(name)))
+                        .toList();
         for (String name : names) {
             root.delete(name);
         }
@@ -275,5 +298,4 @@ public final class ArchiveExpiry {
                         && names.getLast().from() == index.end(index.generation()).orElseThrow();
         return hasMarker ? names.subList(0, names.size() - 1) : names;
     }
-
 }

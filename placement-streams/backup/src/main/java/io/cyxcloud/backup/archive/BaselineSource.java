@@ -19,7 +19,8 @@ public interface BaselineSource {
         long end(Topic<?> topic, int partition) throws IOException;
 
         /** Passes events that create a partition's state to the sink. */
-        void read(Topic<?> topic, int partition, int partitionCount, Sink sink) throws IOException, InterruptedException;
+        void read(Topic<?> topic, int partition, int partitionCount, Sink sink)
+                throws IOException, InterruptedException;
     }
 
     Snapshot take() throws IOException, InterruptedException;

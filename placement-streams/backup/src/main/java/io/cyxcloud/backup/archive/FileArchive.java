@@ -14,14 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The archive in a {@link BackupStore}, as files named {@code archive/TOPIC/PARTITION/} and a
- * {@link SegmentName}. A baseline is in {@code archive/baselines/TIME/TOPIC/PARTITION/END/}. Every file
- * is verified when it is read. Blocking and thread-safe.
+ * {@link SegmentName}. A baseline is in {@code archive/baselines/TIME/TOPIC/PARTITION/END/}. Every
+ * file is verified when it is read. Blocking and thread-safe.
  */
 public final class FileArchive implements LogArchive {
     /** The directory of the archive in its store. */
@@ -47,7 +45,9 @@ public final class FileArchive implements LogArchive {
         String directory =
                 query.baselineEnd() == 0
                         ? directory(query.topic().baseName(), query.partition())
-                        : baselineDirectory(query.sinceMs(), query.topic(), query.partition()) + query.baselineEnd() + "/";
+                        : baselineDirectory(query.sinceMs(), query.topic(), query.partition())
+                                + query.baselineEnd()
+                                + "/";
         long nowNs = System.nanoTime();
         listings.values().removeIf(listing -> nowNs - listing.expiresNs() > 0);
         Listing cached = listings.get(directory);
@@ -106,17 +106,26 @@ public final class FileArchive implements LogArchive {
 
     /** Returns the markers, oldest first. */
     List<BaselineMarker> markers() throws IOException {
-        return root.under(MARKERS).list("").stream().flatMap(name -> BaselineMarker.parse(name).stream()).toList();
+        return root.under(MARKERS).list("").stream()
+                .flatMap(name -> BaselineMarker.parse(name).stream())
+                .toList();
     }
 
     /** Returns the time of the baseline from which readers start, or 0. */
     long activeMs() throws IOException {
-        return markers().stream().filter(BaselineMarker::isActive).mapToLong(BaselineMarker::timeMs).max().orElse(0);
+        return markers().stream()
+                .filter(BaselineMarker::isActive)
+                .mapToLong(BaselineMarker::timeMs)
+                .max()
+                .orElse(0);
     }
 
     /** Returns the offset at which a reader continues after the baseline of a time, or 0. */
     long baselineEnd(long timeMs, Topic<?> topic, int partition) throws IOException {
-        List<String> names = timeMs == 0 ? List.of() : root.under(baselineDirectory(timeMs, topic, partition)).list("");
+        List<String> names =
+                timeMs == 0
+                        ? List.of()
+                        : root.under(baselineDirectory(timeMs, topic, partition)).list("");
         return names.isEmpty() ? 0 : Long.parseLong(names.getFirst().split("/", 2)[0]);
     }
 

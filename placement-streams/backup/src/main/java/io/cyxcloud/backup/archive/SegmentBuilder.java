@@ -74,7 +74,15 @@ final class SegmentBuilder<T> {
         T value = topic.valueType().cast(event);
         Optional<byte[]> redacted = redactor.redact(value);
         Bytes stored = Bytes.copyOf(redacted.orElseGet(() -> codec.encode(value)));
-        addStored(new LoggedRecord(topic.baseName(), partition, offset, timeMs, Bytes.EMPTY, stored, headers(redacted.isPresent())));
+        addStored(
+                new LoggedRecord(
+                        topic.baseName(),
+                        partition,
+                        offset,
+                        timeMs,
+                        Bytes.EMPTY,
+                        stored,
+                        headers(redacted.isPresent())));
     }
 
     private static List<LoggedHeader> headers(boolean isRedacted) {

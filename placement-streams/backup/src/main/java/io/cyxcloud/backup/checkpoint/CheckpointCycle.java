@@ -100,7 +100,12 @@ final class CheckpointCycle {
         this.archive =
                 new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
         this.expiry =
-new ArchiveExpiry(new ObservedStore(context.files(), progress), context.config().archiveRetention(), backup.id().generation(), this::snapshot, this::cover);
+                new ArchiveExpiry(
+                        new ObservedStore(context.files(), progress),
+                        context.config().archiveRetention(),
+                        backup.id().generation(),
+                        this::snapshot,
+                        this::cover);
     }
 
     /** Measures the log. */
@@ -364,7 +369,8 @@ new ArchiveExpiry(new ObservedStore(context.files(), progress), context.config()
         if (System.nanoTime() - nextExpireNs >= 0) {
             // Scheduled first, so that a baseline that fails does not stop truncation.
             long retentionMs = context.config().archiveRetention().toMillis();
-            long pauseMs = retentionMs == 0 ? expirePauseMs : Math.min(expirePauseMs, retentionMs / 4);
+            long pauseMs =
+                    retentionMs == 0 ? expirePauseMs : Math.min(expirePauseMs, retentionMs / 4);
             nextExpireNs = System.nanoTime() + pauseMs * 1_000_000;
             expirePauseMs = Math.min(2 * expirePauseMs, EXPIRE_INTERVAL_MAX.toMillis());
             changed |= expiry.expire(context.kafka(), System.currentTimeMillis(), lostFiles()) > 0;
@@ -388,9 +394,12 @@ new ArchiveExpiry(new ObservedStore(context.files(), progress), context.config()
     private CheckpointEvents snapshot() throws IOException, InterruptedException {
         long before = steps.lastNumber();
         var _ = write(false);
-        CheckpointManifest written = newest().filter(checkpoint -> checkpoint.number() > before).orElseThrow(() -> new IOException("the new checkpoint is damaged"));
+        CheckpointManifest written =
+                newest().filter(checkpoint -> checkpoint.number() > before)
+                        .orElseThrow(() -> new IOException("the new checkpoint is damaged"));
         Path scratch = context.tempDirectory().resolve("baseline");
-        return new CheckpointEvents(backup, written, System.currentTimeMillis(), archived, scratch, progress);
+        return new CheckpointEvents(
+                backup, written, System.currentTimeMillis(), archived, scratch, progress);
     }
 
     /** Truncates the log and deletes files, and returns the names of those. */

@@ -38,7 +38,14 @@ import org.apache.kafka.common.utils.Bytes;
  * @param archived offsets that were committed before the checkpoint's cuts
  * @param scratch a directory for exclusive use, which exists only during a read
  */
-record CheckpointEvents(LogBackup backup, CheckpointManifest checkpoint, long timeMs, Map<TopicPartition, Long> archived, Path scratch, Progress progress) implements BaselineSource.Snapshot {
+record CheckpointEvents(
+        LogBackup backup,
+        CheckpointManifest checkpoint,
+        long timeMs,
+        Map<TopicPartition, Long> archived,
+        Path scratch,
+        Progress progress)
+        implements BaselineSource.Snapshot {
     private static final int ROWS_PER_PROCEED = 10_000;
 
     private interface Translation {
@@ -63,13 +70,18 @@ record CheckpointEvents(LogBackup backup, CheckpointManifest checkpoint, long ti
     }
 
     @Override
-    public void read(Topic<?> topic, int partition, int partitionCount, BaselineSource.Sink sink) throws IOException, InterruptedException {
-        var kind = topic.equals(Topics.OBJECT_EVENTS) ? AggregateKind.OBJECTS : AggregateKind.CHUNKS;
+    public void read(Topic<?> topic, int partition, int partitionCount, BaselineSource.Sink sink)
+            throws IOException, InterruptedException {
+        var kind =
+                topic.equals(Topics.OBJECT_EVENTS) ? AggregateKind.OBJECTS : AggregateKind.CHUNKS;
         for (StoreImage image : checkpoint.stores()) {
             // The object events keep their partition count when the stores grow.
-            if (image.store().equals(kind.store()) && image.partition() % partitionCount == partition) {
+            if (image.store().equals(kind.store())
+                    && image.partition() % partitionCount == partition) {
                 DirectoryTree.delete(scratch);
-                var store = StandaloneRocksStore.small(Files.createDirectories(scratch).resolve("rows"));
+                var store =
+                        StandaloneRocksStore.small(
+                                Files.createDirectories(scratch).resolve("rows"));
                 try {
                     read(image, translation(topic, image.partition(), new Rows(store)), sink);
                 } finally {
@@ -80,7 +92,8 @@ record CheckpointEvents(LogBackup backup, CheckpointManifest checkpoint, long ti
         }
     }
 
-    private void read(StoreImage image, Translation translation, BaselineSource.Sink sink) throws IOException, InterruptedException {
+    private void read(StoreImage image, Translation translation, BaselineSource.Sink sink)
+            throws IOException, InterruptedException {
         RowCursor rows = backup.rows(image);
         long count = 0;
         for (var row = rows.next(); row != null; row = rows.next()) {
@@ -108,18 +121,34 @@ record CheckpointEvents(LogBackup backup, CheckpointManifest checkpoint, long ti
         var decoder = RecordDecoder.strict(Topics.PLACEMENTS, () -> count);
         var codec = AvroCodec.strict(PlacementEvent.class);
         for (BackupFile file : checkpoint.records()) {
-            backup.read(file, LogBackup.RECORDS, record -> {
-                if (record.topic().equals(Topics.PLACEMENTS.baseName()) && record.partition() == partition
-                        && decoder.read(record.toConsumerRecord(Topics.PLACEMENTS.name())).orElse(null) instanceof ChunkPlaced placed) {
-                    lookup.put(codec, key(placed.chunk()), placed);
-                }
-            });
+            backup.read(
+                    file,
+                    LogBackup.RECORDS,
+                    record -> {
+                        if (record.topic().equals(Topics.PLACEMENTS.baseName())
+                                && record.partition() == partition
+                                && decoder.read(record.toConsumerRecord(Topics.PLACEMENTS.name()))
+                                                .orElse(null)
+                                        instanceof ChunkPlaced placed) {
+                            lookup.put(codec, key(placed.chunk()), placed);
+                        }
+                    });
         }
-        return ofChunks((chunk, row) -> ChunkChangelog.shards(chunk, row, () -> lookup.find(codec, key(chunk)) instanceof ChunkPlaced placed ? placed.shardSizeBytes() : 0));
+        return ofChunks((chunk, row) ->
+                ChunkChangelog.shards(
+                        chunk,
+                        row,
+                        () ->
+                                lookup.find(codec, key(chunk)) instanceof ChunkPlaced placed
+                                        ? placed.shardSizeBytes()
+                                        : 0));
     }
 
     private static Translation ofChunks(BiFunction<ChunkId, byte[], List<?>> events) {
-        return (key, row) -> ChunkChangelog.chunk(key).<List<?>>map(id -> events.apply(id, row)).orElse(List.of());
+        return (key, row) ->
+                ChunkChangelog.chunk(key)
+                        .<List<?>>map(id -> events.apply(id, row))
+                        .orElse(List.of());
     }
 
     private static Bytes key(ChunkId chunk) {

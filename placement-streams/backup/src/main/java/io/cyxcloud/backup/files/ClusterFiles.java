@@ -194,7 +194,12 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
      */
     public boolean isLost(String name) {
         try {
-            var _ = call("check " + name, () -> row(name).filter(this::hasShards).isPresent() || read(name).isPresent());
+            var _ =
+                    call(
+                            "check " + name,
+                            () ->
+                                    row(name).filter(this::hasShards).isPresent()
+                                            || read(name).isPresent());
             return false;
         } catch (IOException | OperatorException e) {
             return e instanceof OperatorException;
@@ -202,12 +207,13 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     private boolean hasShards(ObjectRow row) {
-        return metadata.chunks(manifest(row).stream(), 0, 1).stream().anyMatch(chunk -> {
-            BitSet shards = new BitSet();
-            shards.set(0, chunk.scheme().totalShards());
-            chunk.health().missing().forEach(shards::clear);
-            return chunk.scheme().isDecodable(shards);
-        });
+        return metadata.chunks(manifest(row).stream(), 0, 1).stream()
+                .anyMatch(chunk -> {
+                    BitSet shards = new BitSet();
+                    shards.set(0, chunk.scheme().totalShards());
+                    chunk.health().missing().forEach(shards::clear);
+                    return chunk.scheme().isDecodable(shards);
+                });
     }
 
     /** Returns the names of the complete writes on the disks that belong to no file. */

@@ -2,32 +2,23 @@ package io.cyxcloud.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cyxcloud.backup.archive.core.BaselineMarker;
 import io.cyxcloud.backup.format.BackupStore;
-import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
-import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
-import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent;
-import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
-import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.LogArchive.Baseline;
-import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
-import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,12 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ArchiveExpiryTest {
     private static final long RETENTION_MS = 1_000;
@@ -191,14 +178,16 @@ class ArchiveExpiryTest {
         assertThat(read(baselines())).isEmpty();
     }
 
-    private record State(long timeMs, long offset, List<ShardEvent> events) implements BaselineSource.Snapshot {
+    private record State(long timeMs, long offset, List<ShardEvent> events)
+            implements BaselineSource.Snapshot {
         @Override
         public long end(Topic<?> topic, int partition) {
             return offset;
         }
 
         @Override
-        public void read(Topic<?> topic, int partition, int count, BaselineSource.Sink sink) throws IOException {
+        public void read(Topic<?> topic, int partition, int count, BaselineSource.Sink sink)
+                throws IOException {
             for (ShardEvent event : events) {
                 sink.accept(event);
             }
@@ -206,8 +195,16 @@ class ArchiveExpiryTest {
     }
 
     private int expire(long nowMs) throws IOException, InterruptedException {
-        return new ArchiveExpiry(store, Duration.ofMillis(retentionMs), generation, () -> new State(nowMs, end, state), store::step)
-                .expire(List.of(new ArchiveExpiry.Live(topic, 0, 1, end - inKafka)), () -> nowMs, lost);
+        return new ArchiveExpiry(
+                        store,
+                        Duration.ofMillis(retentionMs),
+                        generation,
+                        () -> new State(nowMs, end, state),
+                        store::step)
+                .expire(
+                        List.of(new ArchiveExpiry.Live(topic, 0, 1, end - inKafka)),
+                        () -> nowMs,
+                        lost);
     }
 
     /** Archives ten offsets that add one shard to the state. */
@@ -222,13 +219,19 @@ class ArchiveExpiryTest {
     }
 
     private Baselines baselines() throws IOException {
-        return new Baselines(new FileArchive(store), Map.of(new TopicPartition(topic.name(), 0), archive.baseline(topic, 0).orElseThrow()));
+        return new Baselines(
+                new FileArchive(store),
+                Map.of(
+                        new TopicPartition(topic.name(), 0),
+                        archive.baseline(topic, 0).orElseThrow()));
     }
 
     private List<ShardEvent> read(Baselines baselines) {
         var decoder = RecordDecoder.strict(SHARDS, () -> 1);
         List<ShardEvent> events = new ArrayList<>();
-        baselines.read(new TopicPartition(topic.name(), 0), records -> records.forEach(one -> events.add(decoder.read(one).orElseThrow())));
+        baselines.read(
+                new TopicPartition(topic.name(), 0),
+                records -> records.forEach(one -> events.add(decoder.read(one).orElseThrow())));
         return events;
     }
 

@@ -157,9 +157,7 @@ final class ProjectionLogReader implements AutoCloseable {
         try {
             return fold(reader.nextBatch());
         } catch (LogGapException e) {
-            if (!Baselines.findAfter(kafka, ProjectedTopics.STATE, nextOffsets)
-                    .partitions()
-                    .isEmpty()) {
+            if (e.getsBaseline() && kafka.archive() != null) {
                 throw new KafkaException(e.getMessage(), e); // The restart loads the baselines.
             }
             throw new ProjectionException(

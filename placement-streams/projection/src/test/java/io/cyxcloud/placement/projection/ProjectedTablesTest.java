@@ -207,7 +207,7 @@ class ProjectedTablesTest {
 
     private void assertSameState(TestSchema one, TestSchema other) throws SQLException {
         for (Table table : ProjectedTopics.STATE_TABLES) {
-String rows = "select t::text from %s t order by 1".formatted(table);
+            String rows = "select t::text from %s t order by 1".formatted(table);
             assertThat(one.query(rows))
                     .as("%s, -Dseed=%d", table, seed)
                     .isEqualTo(other.query(rows));

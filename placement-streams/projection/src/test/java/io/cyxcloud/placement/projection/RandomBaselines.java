@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.projection;
 
-import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.Baselines;
@@ -8,9 +7,7 @@ import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LogArchive.Baseline;
 import io.cyxcloud.events.log.LogArchive.Segment;
 import io.cyxcloud.events.log.LoggedRecord;
-import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.s3.protocol.core.Query;
@@ -19,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -35,8 +31,8 @@ final class RandomBaselines implements LogArchive {
                 int end = random.nextInt(records.size() + 1);
                 if (end > 0) {
                     var of = new TopicPartition(topic.name(), partition);
-baselines.put(of, new Baseline(end, 1));
-kept.put(of, records.subList(0, random.nextInt(end, records.size() + 1)));
+                    baselines.put(of, new Baseline(end, 1));
+                    kept.put(of, records.subList(0, random.nextInt(end, records.size() + 1)));
                 }
             }
         }
@@ -77,5 +73,4 @@ kept.put(of, records.subList(0, random.nextInt(end, records.size() + 1)));
                 .filter(record -> record.partition() == partition)
                 .toList();
     }
-
 }

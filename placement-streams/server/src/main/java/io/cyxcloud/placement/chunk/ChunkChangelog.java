@@ -58,7 +58,13 @@ public final class ChunkChangelog {
         long atMs = shape == null ? 0 : shape.placedMs();
         return row.holders().stream()
                 .filter(copy -> copy.state() == ShardState.STORED)
-                .map(copy -> new ShardStored(new ShardId(chunk, copy.index()), copy.disk(), size, Bytes.EMPTY, atMs))
+                .map(copy ->
+                        new ShardStored(
+                                new ShardId(chunk, copy.index()),
+                                copy.disk(),
+                                size,
+                                Bytes.EMPTY,
+                                atMs))
                 .toList();
     }
 

@@ -53,7 +53,8 @@ public final class ObjectBaseline {
         Bytes at = Bytes.wrap(key);
         if (key[0] == 'A' || key[0] == 'S') {
             earlier.putBytes(at, value);
-        } else if (at.equals(ObjectKeys.layout()) && GrowthTables.LAYOUT.decode(value).phase() != GrowthPhase.STABLE) {
+        } else if (at.equals(ObjectKeys.layout())
+                && GrowthTables.LAYOUT.decode(value).phase() != GrowthPhase.STABLE) {
             throw new IOException("the archive gets no baseline while the partition count grows");
         }
         if ("Sopuv".indexOf(key[0]) < 0 || ObjectKeys.bucketOf(at).equals(SystemBucket.ID)) {
@@ -61,16 +62,35 @@ public final class ObjectBaseline {
         }
         BucketId bucket = ObjectKeys.bucketOf(at);
         return switch (key[0]) {
-            case 'o' -> version(bucket, ObjectKeys.objectKey(at), VersionTables.OBJECT.decode(value));
-            case 'v' -> version(bucket, ObjectKeys.versionKey(at), VersionTables.VERSION.decode(value));
-            case 'p' -> List.of(new PartCommitted(bucket, ObjectKeys.partKey(at), ObjectKeys.partUpload(at), ObjectTables.PART.decode(value), ORIGIN));
+            case 'o' ->
+                    version(bucket, ObjectKeys.objectKey(at), VersionTables.OBJECT.decode(value));
+            case 'v' ->
+                    version(bucket, ObjectKeys.versionKey(at), VersionTables.VERSION.decode(value));
+            case 'p' ->
+                    List.of(
+                            new PartCommitted(
+                                    bucket,
+                                    ObjectKeys.partKey(at),
+                                    ObjectKeys.partUpload(at),
+                                    ObjectTables.PART.decode(value),
+                                    ORIGIN));
             case 'u' -> {
                 UploadRow row = ObjectTables.UPLOAD.decode(value);
-                yield List.of(new UploadStarted(row.lastCommand(), bucket, ObjectKeys.uploadKey(at), row.upload(), row.template(), row.startedMs(), ORIGIN));
+                yield List.of(
+                        new UploadStarted(
+                                row.lastCommand(),
+                                bucket,
+                                ObjectKeys.uploadKey(at),
+                                row.upload(),
+                                row.template(),
+                                row.startedMs(),
+                                ORIGIN));
             }
             default -> {
                 StoredSize size = new StoredSizes(earlier).shared(bucket);
-                yield List.of(new SharedSizeChanged(bucket, partition, size.objectCount(), size.sizeBytes()));
+                yield List.of(
+                        new SharedSizeChanged(
+                                bucket, partition, size.objectCount(), size.sizeBytes()));
             }
         };
     }
@@ -78,17 +98,46 @@ public final class ObjectBaseline {
     private List<ObjectEvent> version(BucketId bucket, String key, VersionRow row) {
         long sequence = row.sequence();
         List<ObjectEvent> events = new ArrayList<>();
-        events.add(row instanceof ObjectRow object
-            ? new ObjectCommitted(row.lastCommand(), bucket, key, object.version(), object.fromUpload(), sequence, row.nullVersion(), ORIGIN)
-            : new DeleteMarkerCreated(row.lastCommand(), bucket, key, row.id(), sequence, row.nullVersion(), row.modifiedMs(), ORIGIN));
+        events.add(
+                row instanceof ObjectRow object
+                        ? new ObjectCommitted(
+                                row.lastCommand(),
+                                bucket,
+                                key,
+                                object.version(),
+                                object.fromUpload(),
+                                sequence,
+                                row.nullVersion(),
+                                ORIGIN)
+                        : new DeleteMarkerCreated(
+                                row.lastCommand(),
+                                bucket,
+                                key,
+                                row.id(),
+                                sequence,
+                                row.nullVersion(),
+                                row.modifiedMs(),
+                                ORIGIN));
         ReplicationState state = row.replication();
         if (state != null && state.replicaOf() != null) {
             var version = new ExactVersion(sequence, row.id());
             events.add(new ReplicationRecorded(bucket, key, version, state, ORIGIN));
         }
-        StoredSize total = earlier.find(AnnotationTables.TOTAL, ObjectKeys.annotationTotal(bucket, key, row.id()));
+        StoredSize total =
+                earlier.find(
+                        AnnotationTables.TOTAL, ObjectKeys.annotationTotal(bucket, key, row.id()));
         if (total != null) {
-            events.add(new AnnotationsChanged(bucket, key, row.id(), sequence, List.of(), null, List.of(), total.sizeBytes(), ORIGIN));
+            events.add(
+                    new AnnotationsChanged(
+                            bucket,
+                            key,
+                            row.id(),
+                            sequence,
+                            List.of(),
+                            null,
+                            List.of(),
+                            total.sizeBytes(),
+                            ORIGIN));
         }
         return events;
     }

@@ -58,6 +58,7 @@ import io.cyxcloud.placement.restore.Point;
 import io.cyxcloud.placement.restore.RestoreStep;
 import io.cyxcloud.placement.restore.RestoreStep.Outcome;
 import io.cyxcloud.placement.restore.TestRestore;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,6 +82,16 @@ final class AnnotationLifetimeTest {
     AnnotationLifetimeTest(@TempDir Path directory) {
         at = new PackFixture(directory);
         at.put("k", at.streamed(), 0);
+    }
+
+    @Test
+    void aBaselineHasTheTotalSize() throws IOException {
+        annotate("a", at.inline());
+        annotate("b", at.inline());
+        assertThat(BaselineEventsTest.objectEvents(at))
+                .filteredOn(AnnotationsChanged.class::isInstance)
+                .extracting("totalBytes")
+                .containsExactly(((AnnotationsChanged) at.events.getLast()).totalBytes());
     }
 
     @Test

@@ -130,7 +130,8 @@ class ReencodeScheduleTest {
         ClusterMap map = map(4, DiskHealth.HEALTHY);
         StorageClass single = StandardClass.of(map(1, DiskHealth.HEALTHY));
         StorageClass mirror = StandardClass.of(map(2, DiskHealth.HEALTHY));
-        var belowQuorum = new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7, List.of(), false);
+        var belowQuorum =
+                new ChunkCount(ChunkCoding.of(mirror), 1, 0, true, 1, 7, List.of(), false);
 
         StoredSchemes stored =
                 StoredSchemes.of(
@@ -157,7 +158,8 @@ class ReencodeScheduleTest {
                 false,
                 1,
                 bytes,
-                List.of(), false);
+                List.of(),
+                false);
     }
 
     private ClusterMap map(int diskCount, DiskHealth ofFirst) {

@@ -47,7 +47,8 @@ class DiskAdviceTest {
                 new ChunkCoding(
                         "STANDARD", RedundancyScheme.reedSolomon(1, parityShards), List.of());
         var count =
-                new ChunkCount(coding, availableCount, availableCount - 1, false, 1, 1, List.of(), false);
+                new ChunkCount(
+                        coding, availableCount, availableCount - 1, false, 1, 1, List.of(), false);
         return DiskAdvice.obstacle(
                 map, RedundancySummary.of(List.of(count), 0, isRecounting), log(replicaCount));
     }

@@ -283,7 +283,8 @@ class StatusFoldsTest {
                 false,
                 chunks,
                 chunks,
-                List.of(), false);
+                List.of(),
+                false);
     }
 
     private static ClusterMap map(long epoch, int disks, DiskHealth firstDiskHealth) {

@@ -85,7 +85,8 @@ class UsageFoldTest {
                     long before =
                             partition.stream().filter(at -> at.atMs() < day.beginMs()).count();
                     int cut = random.nextInt((int) before + 1);
- partition.addAll(cut, List.copyOf(partition.subList(random.nextInt(cut + 1), cut)));
+                    partition.addAll(
+                            cut, List.copyOf(partition.subList(random.nextInt(cut + 1), cut)));
                 }
             }
             assertThat(fold(usage, DayRange.of(day, day)))

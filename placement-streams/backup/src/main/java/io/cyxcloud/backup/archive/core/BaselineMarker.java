@@ -17,11 +17,18 @@ public record BaselineMarker(long timeMs, long generation, boolean isActive) {
 
     /** Parses the result of {@link #toString}; empty for any other text. */
     public static Optional<BaselineMarker> parse(String text) {
-        return Optional.of(TEXT.matcher(text)).filter(Matcher::matches).map(match -> new BaselineMarker(Long.parseLong(match.group(1)), Long.parseLong(match.group(2)), match.group(3).equals("active")));
+        return Optional.of(TEXT.matcher(text))
+                .filter(Matcher::matches)
+                .map(match ->
+                        new BaselineMarker(
+                                Long.parseLong(match.group(1)),
+                                Long.parseLong(match.group(2)),
+                                match.group(3).equals("active")));
     }
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%018d-%d.%s", timeMs, generation, isActive ? "active" : "written");
+        return String.format(
+                Locale.ROOT, "%018d-%d.%s", timeMs, generation, isActive ? "active" : "written");
     }
 }

@@ -91,15 +91,20 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
         if (row.released()) {
             return List.of(new ChunkEvent.ChunkReleased(chunk));
         } else if (health == null || row.shape() == null) {
-            return ChunkHealthEvaluator.hasQuorum(row) ? List.of(new QuorumSatisfied(chunk, row.storedMax())) : List.of();
+            return ChunkHealthEvaluator.hasQuorum(row)
+                    ? List.of(new QuorumSatisfied(chunk, row.storedMax()))
+                    : List.of();
         }
         ChunkLayout layout = layout(row, row.shape());
         BitSet available = ChunkHealthEvaluator.stored(row.holders());
         health.missing().forEach(available::clear);
         boolean lost = !layout.scheme().isDecodable(available);
-        List<ChunkEvent> events = new ArrayList<>(healthEvents(chunk, health, health.missing().isEmpty(), lost, layout));
+        List<ChunkEvent> events =
+                new ArrayList<>(
+                        healthEvents(chunk, health, health.missing().isEmpty(), lost, layout));
         if (!health.draining().isEmpty()) {
-            events.add(new ShardsDraining(chunk, health.draining(), health.availableCount(), layout));
+            events.add(
+                    new ShardsDraining(chunk, health.draining(), health.availableCount(), layout));
         }
         return events;
     }

@@ -153,7 +153,8 @@ class ChunkTallyTest {
                 settling,
                 chunks,
                 1_000 * chunks,
-                List.of(), false);
+                List.of(),
+                false);
     }
 
     private void add(ChunkRow row, UnavailableDisks unavailable) {
