@@ -43,7 +43,7 @@ public record LoggedRecord(
     }
 
     /** Returns the record as a consumer of the topic with this name on the brokers receives it. */
-    public ConsumerRecord<byte[], byte[]> toConsumerRecord(String name) {
+    ConsumerRecord<byte[], byte[]> toConsumerRecord(String name) {
         return new ConsumerRecord<>(
                 name,
                 partition,

@@ -127,8 +127,7 @@ record CheckpointEvents(
                     record -> {
                         if (record.topic().equals(Topics.PLACEMENTS.baseName())
                                 && record.partition() == partition
-                                && decoder.read(record.toConsumerRecord(Topics.PLACEMENTS.name()))
-                                                .orElse(null)
+                                && decoder.read(record.toConsumerRecord()).orElse(null)
                                         instanceof ChunkPlaced placed) {
                             lookup.put(codec, key(placed.chunk()), placed);
                         }

@@ -8,6 +8,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.codec.Redactor;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.LogArchive.Segment;
 import io.cyxcloud.events.log.LoggedRecord;
@@ -172,6 +173,40 @@ class SegmentBuilderTest {
         assertThat(keys).isEmpty();
         System.out.println("archived bytes per object: " + sizeBytes / OBJECT_COUNT);
         assertThat(sizeBytes / OBJECT_COUNT).isLessThan(300);
+    }
+
+    @Test
+    void aBaselineHasNoDataKeys() {
+        Bytes secret = bytes(60);
+        var body =
+                new Inline(new WrappedKey("k1", secret, bytes(8)), bytes(SIZE_BYTES), SIZE_BYTES);
+        var version =
+                new ObjectVersion(
+                        new ObjectIdentity(new VersionId(id()), nowMs),
+                        ObjectContent.withoutParts("e", Map.of(), body),
+                        ObjectAttributes.DEFAULT);
+        var segment = new SegmentBuilder<>(Topics.OBJECT_EVENTS, 1);
+        segment.addState(
+                new ObjectCommitted(
+                        new CommandId(id()),
+                        new BucketId(id()),
+                        "key",
+                        version,
+                        null,
+                        0,
+                        true,
+                        RequestOrigin.UNKNOWN),
+                0,
+                0,
+                nowMs);
+
+        var record =
+                new Segment(0, 1, Bytes.copyOf(segment.finish()))
+                        .records()
+                        .getFirst()
+                        .toConsumerRecord();
+        assertThat(Bytes.copyOf(record.value()).toHex()).doesNotContain(secret.toHex());
+        assertThat(Redactor.isRedacted(record.headers())).isTrue();
     }
 
     @Test
