@@ -37,7 +37,11 @@ class ArchiveRetentionIT {
     void usageIsExactAfterTheCommitsHaveExpired(@TempDir Path data) throws Exception {
         try (MachineCluster cluster =
                         MachineCluster.start(
-                                data, 2, "log.checkpoints=true", "log.archiveRetention=4s");
+                                data,
+                                2,
+                                "log.checkpoints=true",
+                                "log.backupEvery=5s",
+                                "log.archiveRetention=4s");
                 TestBucketClient objects = new TestBucketClient(cluster, "kept");
                 LogHistory history =
                         new LogHistory(cluster.configuration(PeerRole.METADATA).load())) {
