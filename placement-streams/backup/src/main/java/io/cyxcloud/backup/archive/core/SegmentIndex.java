@@ -3,11 +3,9 @@ package io.cyxcloud.backup.archive.core;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -91,21 +89,6 @@ public final class SegmentIndex {
         return files.stream()
                 .takeWhile(file -> file.latestMs() < sinceMs && !file.equals(needed))
                 .collect(Collectors.toCollection(ArrayList::new));
-    }
-
-    /** Returns the offset after the part of the sequence that these files hold, or 0. */
-    public long endOf(Collection<SegmentName> names) {
-        Set<SegmentName> selected = new HashSet<>(names);
-        return slices.stream()
-                .filter(slice -> selected.contains(slice.file()))
-                .mapToLong(Slice::to)
-                .max()
-                .orElse(0);
-    }
-
-    /** Returns the lowest offset at which a file begins, or 0. */
-    public long start() {
-        return files.stream().mapToLong(SegmentName::from).min().orElse(0);
     }
 
     /** Returns the sequence from an offset to before another. */
