@@ -14,15 +14,19 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.internals.AbstractCoordinator;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
 /**
  * Supplies the default Kafka Streams clients, except for an admin client that recovers quickly from
- * a lost leader. Thread-safe.
+ * a lost leader, and {@link StreamProducer}. Thread-safe.
  */
 public class StreamsClients extends DefaultKafkaClientSupplier {
     /**
@@ -74,7 +78,27 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
     @Override
     public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
         addProducer(config);
-        return super.getProducer(config);
+        return new StreamProducer(config);
+    }
+
+    /**
+     * Reports a transaction that has timed out just before its commit as fencing, like any other
+     * timeout. Kafka Streams then discards the transaction's work and rejoins the group, which
+     * decides who continues. The error that Kafka 4.2.2 reports would end the thread.
+     */
+    protected static class StreamProducer extends KafkaProducer<byte[], byte[]> {
+        protected StreamProducer(Map<String, Object> config) {
+            super(config, new ByteArraySerializer(), new ByteArraySerializer());
+        }
+
+        @Override
+        public void commitTransaction() {
+            try {
+                super.commitTransaction();
+            } catch (InvalidTxnStateException e) {
+                throw new ProducerFencedException("the broker has aborted the transaction: " + e);
+            }
+        }
     }
 
     /** Registers the producer of a stream thread for {@link #abandon}. */

@@ -12,4 +12,8 @@
   <logger name="org.apache.kafka.raft.KafkaRaftClient" level="ERROR"/>
   <!-- Warns while the machine for a standby is still joining. `status` reports absent machines. -->
   <logger name="org.apache.kafka.streams.processor.internals.assignment.DefaultStandbyTaskAssignor" level="ERROR"/>
+  <!-- Warns about a client that connects just as a port closes. -->
+  <logger name="io.netty.bootstrap.ServerBootstrap" level="ERROR"/>
+  <!-- Warns on a host with only a loopback interface. The address serves only to name channels. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
 </included>

@@ -21,8 +21,6 @@ import io.cyxcloud.s3.request.Backend;
 import io.cyxcloud.s3.request.ReadThrough;
 import io.cyxcloud.s3.request.RequestListener;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path. */
@@ -140,8 +138,7 @@ public final class S3Gateway implements AutoCloseable {
      */
     @Override
     public void close() {
-        // Listeners reconnect at once, and Netty warns of a connection while the port is closing.
-        CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS).execute(listeners::close);
+
         server.close();
     }
 }

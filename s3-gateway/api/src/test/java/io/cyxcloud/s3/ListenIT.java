@@ -64,7 +64,7 @@ class ListenIT {
         await().until(() -> gateway.requestsInFlight() == 0);
         assertThat(listen("CYXKEY", "/one" + CREATED + "&ping=1", 200).next())
                 .isEqualTo("{\"Records\":null}");
-        gateway.listeners().close();
+        gateway.close(); // a stream that is cut off instead of ended fails to read
         assertThat(lines).toIterable().allMatch(String::isBlank);
     }
 

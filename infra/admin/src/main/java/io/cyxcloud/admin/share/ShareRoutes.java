@@ -91,14 +91,16 @@ public final class ShareRoutes {
                 endpoint + path + "?" + query, (signedSeconds + seconds) * 1_000);
     }
 
-    /** Avoids a loopback address, unless it is forwarded to a container, whose own is no better. */
+    /**
+     * Avoids a loopback address, unless it is forwarded, or {@code console.publicEndpoint} asks for
+     * it.
+     */
     private static URI endpoint(AdminCluster cluster, Caller caller) {
         URI seen =
                 ConsoleSection.publicEndpoint(
                         cluster.config(), caller.head().headers().first("host"));
         if (!ConsoleSection.isLoopback(seen.getHost())
-                || !ConsoleSection.isLoopback(caller.peer().address())
-                || System.getenv("KUBERNETES_SERVICE_HOST") != null) {
+                || !ConsoleSection.isLoopback(caller.peer().address())) {
             return seen;
         }
         return cluster.server()

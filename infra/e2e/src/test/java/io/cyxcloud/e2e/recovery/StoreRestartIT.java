@@ -3,8 +3,10 @@ package io.cyxcloud.e2e.recovery;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.placement.integrity.DerivedTopics;
 import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.runtime.LogEvidence;
@@ -33,10 +35,13 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -122,6 +127,18 @@ class StoreRestartIT {
                 .as("records restored after the failure")
                 .hasValueLessThan(2);
 
+        // A timeout is reported as fencing, from which an owner without a successor recovers.
+        requireTimeoutToFence();
+        List<String> producers =
+                admin.listTransactions().all().get().stream()
+                        .map(TransactionListing::transactionalId)
+                        .filter(id -> id.startsWith(APPLICATION))
+                        .toList();
+        assertThat(producers).isNotEmpty();
+        admin.fenceProducers(producers).all().get();
+        write("fenced", "and written again");
+        first.awaitRows();
+
         // Truncating the last commit marker must not make a current store need the disks.
         first.close();
         truncate();
@@ -155,6 +172,27 @@ class StoreRestartIT {
         checkpoints = checkpoint();
         new Instance("first").awaitRows();
         assertThat(evidence.finding()).isEmpty();
+    }
+
+    private void requireTimeoutToFence() throws Exception {
+        String id = "cyx-slow-commit";
+        Map<String, Object> config = new HashMap<>();
+        kafka.with(Map.of("transactional.id", id, "transaction.timeout.ms", 2_000))
+                .forEach((key, value) -> config.put(key.toString(), value));
+        try (var slow = new StreamsClients().getProducer(config)) {
+            slow.initTransactions();
+            slow.beginTransaction();
+            var _ = slow.send(new ProducerRecord<>(INPUT, id.getBytes(UTF_8), new byte[1])).get();
+            await("the timeout")
+                    .until(
+                            () ->
+                                    admin.describeTransactions(List.of(id))
+                                            .description(id)
+                                            .get()
+                                            .state(),
+                            TransactionState.COMPLETE_ABORT::equals);
+            assertThatThrownBy(slow::commitTransaction).isInstanceOf(ProducerFencedException.class);
+        }
     }
 
     private void write(String key, @Nullable String value) {

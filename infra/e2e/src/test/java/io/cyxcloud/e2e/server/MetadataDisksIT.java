@@ -49,7 +49,7 @@ class MetadataDisksIT {
             server.awaitReady();
             objects.createBucket();
             objects.put("before", OBJECT_BYTES);
-            server.requireNoSetupWarnings();
+            server.requireNoWarnings();
             server.kill();
 
             ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));

@@ -22,10 +22,10 @@ class ServerGrowthIT {
             Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
             first.server().stop();
-            first.server().requireNoSetupWarnings();
+            first.server().requireNoWarnings();
             first.start();
             first.server().awaitReady();
-            first.server().requireNoSetupWarnings();
+            first.server().requireNoWarnings();
             cluster.startLoad();
             addDisks(cluster, first, 1);
             addDisks(cluster, first, 2);
@@ -62,7 +62,7 @@ class ServerGrowthIT {
             cluster.startLoad();
             Machine second = cluster.join(1);
             cluster.admit(second);
-            second.server().requireNoSetupWarnings();
+            second.server().requireNoWarnings();
             var _ = cluster.awaitHealthy(2);
             cluster.awaitEncoded("RS(1,1)");
             cluster.resumed("m2 joined");

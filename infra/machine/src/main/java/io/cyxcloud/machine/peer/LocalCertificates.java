@@ -2,6 +2,7 @@ package io.cyxcloud.machine.peer;
 
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.runtime.pki.PemFiles;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -13,8 +14,10 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -29,7 +32,7 @@ final class LocalCertificates {
     private final Clock clock;
     private final Set<PeerIdentity> subjects = new LinkedHashSet<>();
     private List<String> addresses = List.of();
-    private List<String> endpointHosts = List.of();
+    private final Map<PeerIdentity, List<String>> endpoints = new HashMap<>();
 
     LocalCertificates(Path directory, Clock clock) {
         this.directory = directory;
@@ -44,11 +47,13 @@ final class LocalCertificates {
         return CertificateAuthority.files(directory, subject);
     }
 
-    /** Makes the gateway's certificate valid for the hosts at which S3 clients reach it. */
+    /**
+     * Issues a certificate from the endpoints' CA, for the hosts at which S3 clients reach a
+     * gateway.
+     */
     synchronized void setEndpoint(PeerIdentity gateway, List<String> hosts) throws IOException {
-        endpointHosts = List.copyOf(hosts);
-        issueIfDue(gateway);
-        subjects.add(gateway);
+        endpoints.put(gateway, List.copyOf(hosts));
+        renew();
     }
 
     /** Sets the IP address in the certificates that analysts and S3 clients verify. */
@@ -64,15 +69,22 @@ final class LocalCertificates {
         for (PeerIdentity subject : subjects) {
             issueIfDue(subject);
         }
+        for (var endpoint : endpoints.entrySet()) {
+            issueIfDue(
+                    directory.resolveSibling(SharedState.ENDPOINT_PKI),
+                    endpoint.getKey(),
+                    Stream.concat(endpoint.getValue().stream(), addresses.stream()).toList());
+        }
     }
 
     private void issueIfDue(PeerIdentity subject) throws IOException {
-        List<String> hosts = subject.role() == PeerRole.BROKER ? addresses : List.of();
-        if (subject.role() == PeerRole.GATEWAY && !endpointHosts.isEmpty()) {
-            hosts = Stream.concat(endpointHosts.stream(), addresses.stream()).toList();
-        }
-        if (!isUsable(CertificateAuthority.files(directory, subject), hosts)) {
-            var _ = CertificateAuthority.open(directory, clock).issueUnrecorded(subject, hosts);
+        issueIfDue(directory, subject, subject.role() == PeerRole.BROKER ? addresses : List.of());
+    }
+
+    private void issueIfDue(Path authority, PeerIdentity subject, List<String> hosts)
+            throws IOException {
+        if (!isUsable(CertificateAuthority.files(authority, subject), hosts)) {
+            var _ = CertificateAuthority.open(authority, clock).issueUnrecorded(subject, hosts);
         }
     }
 

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This machine's copies of the CA, the key file and the root credentials. Each disk and the run
+ * This machine's copies of the CAs, the key file and the root credentials. Each disk and the run
  * directory have the checksummed {@link Ledger}, and the plain files of its committed state. The
  * plain files are derived: roles read those in the run directory, and offline tools those on a
  * disk. A change reaches the disks before the run directory. Blocking and thread-safe.
@@ -75,6 +75,11 @@ public final class SharedFiles {
         clear(run);
         var _ = run.secrets().createMissing(() -> root);
         run.secrets().createKeyFile(passphrase);
+        var _ =
+                CertificateAuthority.create(
+                        run.shared().resolve(SharedState.ENDPOINT_PKI),
+                        "CyxCloud endpoint authority",
+                        Clock.systemUTC());
         Revision first = new Revision(Ballot.FIRST, SharedState.of(read(run.shared())));
         return start(run, disks, Ledger.of(first));
     }
@@ -162,14 +167,15 @@ public final class SharedFiles {
     }
 
     /**
-     * Like {@link #certificate}, for a gateway that also presents it to S3 clients. The disks keep
-     * a copy, because browsers remember the certificate that a user has accepted.
+     * Like {@link #certificate}, but from the CA that S3 clients trust. The disks keep a copy,
+     * because browsers remember the certificate that a user has accepted.
      *
      * @param hosts the names and addresses to cover; only the first call sets them
      */
     public synchronized TlsFiles endpointCertificate(PeerIdentity gateway, List<String> hosts)
             throws IOException {
-        TlsFiles files = CertificateAuthority.files(run.pki(), gateway);
+        TlsFiles files =
+                CertificateAuthority.files(run.shared().resolve(SharedState.ENDPOINT_PKI), gateway);
         if (endpointFiles.isEmpty()) {
             List<String> names =
                     Stream.of(files.certificate(), files.key())

@@ -1,6 +1,7 @@
 package io.cyxcloud.machine.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.runtime.pki.PemFiles;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,13 +47,31 @@ class SharedFilesTest {
             X509Certificate renamed = certificate(machine.restart(), "b.lan");
             assertThat(renamed.getSubjectAlternativeNames()).contains(List.of(2, "b.lan"));
         }
-        Path stored = home.resolve("d1/cluster/pki/gateway-m1.crt");
+        Path stored = home.resolve("d1/cluster/endpoint/gateway-m1.crt");
         X509Certificate due = PemFiles.readCertificate(stored);
         new LocalCertificates(
-                        stored.resolveSibling(""),
+                        home.resolve("d1/cluster/pki"),
                         Clock.offset(Clock.systemUTC(), Duration.ofDays(800)))
                 .setEndpoint(GATEWAY, List.of("b.lan"));
         assertThat(PemFiles.readCertificate(stored).getNotAfter()).isAfter(due.getNotAfter());
+    }
+
+    @Test
+    void clientsTrustEveryEndpointAndNoInternalCertificate(@TempDir Path home) throws Exception {
+        try (TestMachine first = new TestMachine(home.resolve("a")).found();
+                TestMachine second = new TestMachine(home.resolve("b")).join(first.invite())) {
+            var trusted =
+                    PemFiles.readCertificate(first.disk(1).resolve("cluster/endpoint/ca.crt"));
+            trusted.verify(trusted.getPublicKey()); // a root, which no other CA can invalidate
+            for (TestMachine machine : List.of(first, second)) {
+                certificate(machine, "a.lan").verify(trusted.getPublicKey());
+                var internal =
+                        PemFiles.readCertificate(
+                                machine.files().certificate(GATEWAY).certificate());
+                assertThatThrownBy(() -> internal.verify(trusted.getPublicKey()))
+                        .isInstanceOf(SignatureException.class);
+            }
+        }
     }
 
     private static X509Certificate certificate(TestMachine machine, String host)

@@ -112,13 +112,19 @@ public final class CertificateAuthority {
      * @throws OperatorException if the directory already contains one
      */
     public static CertificateAuthority create(Path directory, Clock clock) throws IOException {
+        return create(directory, "CyxCloud cluster authority", clock);
+    }
+
+    /** Like {@link #create(Path, Clock)}, for an authority with another purpose. */
+    public static CertificateAuthority create(Path directory, String commonName, Clock clock)
+            throws IOException {
         if (Files.exists(keyFile(directory))) {
             throw new OperatorException(directory + " already contains a certificate authority");
         }
         PemFiles.createPrivateDirectory(directory);
         try {
             KeyPair pair = generate();
-            X500Name name = name("CyxCloud cluster authority");
+            X500Name name = name(commonName);
             Instant now = clock.instant();
             X509v3CertificateBuilder builder =
                     new JcaX509v3CertificateBuilder(

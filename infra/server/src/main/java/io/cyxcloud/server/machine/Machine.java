@@ -22,6 +22,7 @@ import io.cyxcloud.machine.log.LogReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.machine.peer.PeerProbes;
 import io.cyxcloud.machine.peer.PeerService;
+import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -325,7 +326,7 @@ public final class Machine implements AutoCloseable {
     /** Returns the file that clients must trust, if the certificate is self-signed. */
     public Optional<Path> authorityFile() {
         return SelfSignedTls.isEnabled(config)
-                ? Optional.of(credentialsFile().resolveSibling("pki/ca.crt"))
+                ? Optional.of(credentialsFile().resolveSibling(SharedState.ENDPOINT_AUTHORITY))
                 : Optional.empty();
     }
 

@@ -60,9 +60,6 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration STATE_MOVE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** After an exclusion, a role's last run holds its files until its Kafka calls time out. */
-    private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(3);
-
     private final MachinePlan plan;
     private final DiskSet disks;
     private final RosterStore roster;
@@ -111,7 +108,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
             return;
         }
         if (isExcluded) {
-            roles.retryFor(RETURN_TIMEOUT);
+            roles.outwaitPredecessors();
         }
         isExcluded = probes.isExcluded();
         if (isExcluded) {

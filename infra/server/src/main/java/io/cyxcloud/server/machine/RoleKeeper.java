@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 final class RoleKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(RoleKeeper.class);
 
+    /** A run that was left behind holds its files and ports until its Kafka calls time out. */
+    private static final Duration PREDECESSOR_TIMEOUT = Duration.ofMinutes(3);
+
     /**
      * How hard a keeper tries.
      *
@@ -75,9 +78,9 @@ final class RoleKeeper {
         }
     }
 
-    /** Does not give up on a start for this long, whatever the policy's limit. */
-    void retryFor(Duration time) {
-        retryUntilNs = System.nanoTime() + time.toNanos();
+    /** Does not give up on a start while an earlier run may linger, whatever the policy's limit. */
+    void outwaitPredecessor() {
+        retryUntilNs = System.nanoTime() + PREDECESSOR_TIMEOUT.toNanos();
     }
 
     /** Returns whether the role has started as it is wanted now. */
@@ -169,14 +172,17 @@ final class RoleKeeper {
             throw e.getCause() instanceof Exception cause ? cause : e;
         } catch (InterruptedException e) {
             starter.interrupt();
-            var _ =
+            var stopped =
                     started.thenAcceptAsync(
-                                    this::close,
-                                    Thread.ofPlatform().daemon().name("stop-" + name)::start)
-                            .copy()
+                            this::close, Thread.ofPlatform().daemon().name("stop-" + name)::start);
+            var _ =
+                    stopped.copy()
                             .orTimeout(policy.stopTimeout().toMillis(), TimeUnit.MILLISECONDS)
                             .exceptionally(_ -> null)
                             .join();
+            if (!stopped.isDone()) {
+                outwaitPredecessor();
+            }
             throw e;
         }
     }
@@ -196,6 +202,7 @@ final class RoleKeeper {
         try {
             if (!closer.join(policy.stopTimeout())) {
                 LOG.warn("{} did not stop within {} s", name, policy.stopTimeout().toSeconds());
+                outwaitPredecessor();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

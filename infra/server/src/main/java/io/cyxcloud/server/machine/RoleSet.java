@@ -19,9 +19,9 @@ final class RoleSet {
                 new Role(kind, name), _ -> new RoleKeeper(name, RoleKeeper.Policy.UNATTENDED));
     }
 
-    /** See {@link RoleKeeper#retryFor}. */
-    void retryFor(Duration time) {
-        keepers.values().forEach(role -> role.retryFor(time));
+    /** See {@link RoleKeeper#outwaitPredecessor}. */
+    void outwaitPredecessors() {
+        keepers.values().forEach(RoleKeeper::outwaitPredecessor);
     }
 
     /** Stops the roles of some kinds in parallel, and waits for at most the timeout in total. */

@@ -29,7 +29,9 @@ import java.util.function.Consumer;
  * by the starting thread.
  */
 record StartupSetup(Setup setup) {
-    private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
+    /** Joins move the log and the folds several times, and one attempt can wait for a minute. */
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(5);
+
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     /** Returns empty if neither option is given. Throws {@link OperatorException} for a bad one. */
@@ -84,6 +86,7 @@ record StartupSetup(Setup setup) {
             Attempt attempt, HealthChecks health, boolean isFounding, Consumer<String> report)
             throws InterruptedException {
         long startNs = System.nanoTime();
+        String reported = "";
         while (true) {
             try {
                 attempt.run();
@@ -91,6 +94,11 @@ record StartupSetup(Setup setup) {
             } catch (IOException | RuntimeException e) {
                 boolean isRejected = e instanceof AdminException known && known.status() < 500;
                 if (!isRejected && System.nanoTime() - startNs < OUTAGE_MAX.toNanos()) {
+                    String notice = "Setup: retrying after: " + e.getMessage();
+                    if (!notice.equals(reported)) {
+                        report.accept(notice);
+                        reported = notice;
+                    }
                     Thread.sleep(RETRY_PAUSE);
                     continue;
                 }

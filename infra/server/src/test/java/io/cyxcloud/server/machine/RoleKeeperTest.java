@@ -12,6 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class RoleKeeperTest {
@@ -66,6 +68,37 @@ class RoleKeeperTest {
         assertThat(events.take()).isEqualTo("stop a");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSuccessorOutwaitsARunThatStillHoldsItsFiles(boolean hasStarted) throws Exception {
+        var impatient =
+                new RoleKeeper(
+                        "role", new RoleKeeper.Policy(1, Duration.ZERO, Duration.ofMillis(1)));
+        CompletableFuture<AutoCloseable> commit = new CompletableFuture<>();
+        impatient.want(
+                new RoleKeeper.Wanted(
+                        "a",
+                        () -> {
+                            events.add("start a");
+                            return hasStarted ? commit::join : commit.join();
+                        },
+                        _ -> {}));
+        assertThat(events.take()).isEqualTo("start a");
+        impatient.awaitSettled(Duration.ofMinutes(hasStarted ? 1 : 0));
+
+        impatient.want(
+                wanted(
+                        "b",
+                        () -> {
+                            if (events.size() < 5) {
+                                throw new IOException("locked");
+                            }
+                            return commit.complete(() -> {});
+                        }));
+        impatient.awaitSettled(Duration.ofMinutes(1));
+        assertThat(impatient.isRunning()).isTrue();
+    }
+
     @Test
     void repeatedFailuresAreReportedOnce() throws InterruptedException {
         keeper.want(
@@ -83,7 +116,7 @@ class RoleKeeperTest {
     @Test
     void retriesBeyondItsLimitWhenAskedTo() throws Exception {
         CountDownLatch locked = new CountDownLatch(5);
-        keeper.retryFor(Duration.ofDays(1));
+        keeper.outwaitPredecessor();
         keeper.want(
                 wanted(
                         "a",

@@ -2,9 +2,9 @@ package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.backup.format.CausalEndOffsets;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.runtime.error.OperatorException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class FoldCommits {
      *
      * @param kind an aggregate that {@linkplain AggregateKind#repliesToCommands replies to
      *     commands}
-     * @throws OperatorException if the fold does not commit them within 30 s
+     * @throws MetadataUnavailableException if the fold does not commit them within 30 s
      */
     public static void awaitEvents(KafkaAccess kafka, AggregateKind kind)
             throws InterruptedException {
@@ -49,7 +49,7 @@ public final class FoldCommits {
                         partitions(admin, kind.inputs().getFirst()),
                         IsolationLevel.READ_UNCOMMITTED);
         if (!awaitOffsets(admin, ends, TIMEOUT)) {
-            throw new OperatorException(
+            throw new MetadataUnavailableException(
                     "metadata has not committed its latest events; run 'cyxcloud status', and try again");
         }
         var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));

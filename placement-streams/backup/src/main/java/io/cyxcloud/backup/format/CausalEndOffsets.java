@@ -3,6 +3,7 @@ package io.cyxcloud.backup.format;
 import io.cyxcloud.backup.format.core.ExportOrder;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
 import java.time.Duration;
@@ -106,7 +107,7 @@ public final class CausalEndOffsets {
                 return stable;
             }
             if (System.nanoTime() - startNs > TRANSACTION_MAX.toNanos()) {
-                throw new OperatorException(
+                throw new MetadataUnavailableException(
                         "a transaction in %s is still open; inspect it with 'kafka-transactions.sh'"
                                 .formatted(open.getFirst()));
             }

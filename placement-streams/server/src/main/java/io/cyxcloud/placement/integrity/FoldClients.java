@@ -23,14 +23,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.processor.TaskId;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +130,7 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
         OffsetCommits commits = new OffsetCommits(Topics.HEARTBEATS.name());
         Map<String, Object> direct = new HashMap<>(config);
         direct.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, live.get().bootstrapServers());
-        return new KafkaProducer<>(direct, new ByteArraySerializer(), new ByteArraySerializer()) {
+        return new StreamProducer(direct) {
             @Override
             public void beginTransaction() {
                 super.beginTransaction();

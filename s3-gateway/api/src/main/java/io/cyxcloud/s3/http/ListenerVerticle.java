@@ -42,6 +42,7 @@ final class ListenerVerticle extends VerticleBase {
             ResponseIds ids,
             AdmissionControl admission,
             AtomicInteger connections,
+            AtomicInteger acceptingLoops,
             RequestListener listener) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerVerticle.class);
@@ -94,9 +95,16 @@ final class ListenerVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         HttpServer listening = server;
-        return listening == null
-                ? Future.succeededFuture()
-                : listening.shutdown(Duration.ofMillis(shared.config().shutdownTimeoutMs()));
+        Future<?> drained =
+                listening == null
+                        ? Future.succeededFuture()
+                        : listening.shutdown(
+                                Duration.ofMillis(shared.config().shutdownTimeoutMs()));
+        // Event streams never end by themselves, and their clients reconnect at once.
+        if (shared.acceptingLoops().decrementAndGet() == 0) {
+            shared.dispatcher().listeners().close();
+        }
+        return drained;
     }
 
     /** Applies new TLS options to future connections. */

@@ -73,6 +73,7 @@ public final class S3Server implements AutoCloseable {
                         new ResponseIds(),
                         admission,
                         connections,
+                        new AtomicInteger(eventLoops),
                         listener);
         List<ListenerVerticle> listeners = new CopyOnWriteArrayList<>();
         SocketAddress address =

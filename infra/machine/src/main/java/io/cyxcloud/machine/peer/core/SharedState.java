@@ -37,6 +37,11 @@ public record SharedState(
     public static final String KEY_FILE = "keys/master.key";
     public static final String CREDENTIALS = "credentials";
 
+    /** The directory of the independent CA that signs only for S3 endpoints and consoles. */
+    public static final String ENDPOINT_PKI = "endpoint";
+
+    public static final String ENDPOINT_AUTHORITY = ENDPOINT_PKI + "/ca.crt";
+
     /** The paths of all shared files. Some exist only after their first use. */
     public static final List<String> FILES =
             List.of(
@@ -44,6 +49,8 @@ public record SharedState(
                     AUTHORITY_KEY,
                     "pki/ca.crl",
                     "pki/issued.tsv",
+                    ENDPOINT_AUTHORITY,
+                    ENDPOINT_PKI + "/ca.key",
                     KEY_FILE,
                     CREDENTIALS);
 
@@ -179,7 +186,9 @@ public record SharedState(
             if (text.equals(before.get(name)) || text.equals(files.get(name))) {
                 return;
             }
-            if (name.equals(AUTHORITY) || name.equals(AUTHORITY_KEY)) {
+            if (name.equals(AUTHORITY)
+                    || name.equals(AUTHORITY_KEY)
+                    || name.startsWith(ENDPOINT_PKI)) {
                 throw new OperatorException("the cluster's CA cannot be replaced");
             }
             if (!Objects.equals(before.get(name), files.get(name))) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +43,31 @@ public final class TestServer implements AutoCloseable {
 
     private static final int OUTPUT_SHOWN_MAX = 8_000;
 
-    /** The warnings that do not depend on timing. */
-    private static final Pattern SETUP_WARNING =
+    /** A warning or error, with its stack trace. */
+    private static final Pattern WARNING =
             Pattern.compile(
-                    "^WARNING:|^Warning: these variables|^\\S+ \\S+ +\\S+Config |deprecated"
-                            + "|OS temp directory|offset index file|but it was missing|Unexpected key set");
+                    "(?m)^(WARNING:|Warning:|\\S+ (WARN|ERROR) ).*(\\n(\\s|Caused by: |\\w+\\.[\\w.$]+(:|$)).*)*+");
+
+    /**
+     * Reports of a missed deadline. Those of a stop are absent, because a defect causes them too.
+     */
+    private static final Pattern SLOW_HOST =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "has been blocked for",
+                            "event queue overloaded",
+                            "Exceptionally slow",
+                            "REQUEST_TIMED_OUT",
+                            "TimeoutException",
+                            "did not respond (in time|within)",
+                            "is not responding",
+                            "could not join its group for",
+                            "stopped sending heartbeats",
+                            "cannot keep up",
+                            // A transaction or a group session has expired.
+                            "state is COMPLETE_ABORT|InvalidTxnStateException",
+                            "TaskMigratedException|ProducerFencedException|InvalidProducerEpochException"));
 
     /**
      * The outcome of a command.
@@ -189,17 +210,14 @@ public final class TestServer implements AutoCloseable {
     }
 
     /**
-     * Fails the test if the latest server process has printed a warning of the JVM or about its
-     * setup. Other warnings are only reported, because a slow host causes timeouts and all that
-     * follows from them.
+     * Fails the test if the latest server process has printed a warning or an error, unless that
+     * reports a slow host.
      */
-    public void requireNoSetupWarnings() {
+    public void requireNoWarnings() {
         List<String> warnings =
-                output().lines()
-                        .filter(line -> line.matches("(WARNING:|Warning:|\\S+ (WARN|ERROR) ).*"))
-                        .toList();
+                WARNING.matcher(output()).results().map(MatchResult::group).toList();
         warnings.forEach(TestServer::report);
-        assertThat(warnings).as("%s", this).noneMatch(SETUP_WARNING.asPredicate());
+        assertThat(warnings).as("%s", this).allMatch(SLOW_HOST.asPredicate());
     }
 
     /** Returns the end of {@link #output}, for the report of a failure. */

@@ -31,7 +31,7 @@ public final class TlsFailures {
                                 "the server's certificate is for another host (%s). Use a name from the certificate in the endpoint, or --data on the server's machine"
                                         .formatted(text);
                         case CertificateException _ ->
-                                "the server's certificate is not from a trusted authority. Give the authority's PEM file with --ca-bundle (for another store, --source-ca-bundle or --target-ca-bundle). With --tls-self-signed, it is cluster/pki/ca.crt on each disk";
+                                "the server's certificate is not from a trusted authority. Give the authority's PEM file with --ca-bundle (for another store, --source-ca-bundle or --target-ca-bundle). With --tls-self-signed, it is cluster/endpoint/ca.crt on each disk";
                         case SSLException _
                                 when text.matches(
                                         "(?s).*(not an SSL/TLS record|plaintext connection).*") ->
