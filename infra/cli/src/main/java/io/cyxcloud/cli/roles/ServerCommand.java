@@ -175,6 +175,7 @@ public final class ServerCommand implements Callable<Integer> {
                     log.open(machine.runDirectory().root().resolve("server.log"))
                             .map(Path::toString)
                             .orElse("standard error");
+            log.expectOutage(() -> stop.isRequested() && machine.lacksQuorum());
             List<Disk> survivors = machine.survivorsOfLoss();
             if (!survivors.isEmpty()) {
                 new ResumeCheck(survivors, options.resume(), isWithoutBackup, ServerCommand::print)

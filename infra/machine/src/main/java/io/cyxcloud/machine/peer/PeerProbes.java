@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.peer.PeerCall.PortQuery;
@@ -54,6 +55,7 @@ public final class PeerProbes {
     private final ProbeDatagrams signer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean lacksQuorum;
     private volatile Supplier<Vote> vote = () -> Vote.NONE;
     private volatile Supplier<WriteShare> share = () -> WriteShare.UNKNOWN;
 
@@ -92,6 +94,13 @@ public final class PeerProbes {
         return connectivity.isExcluded() || connectivity.isCutOff()
                 ? Optional.of(String.join("; ", problems()))
                 : Optional.empty();
+    }
+
+    /**
+     * Returns whether half or more of the machines with a log replica are silent. Takes no lock.
+     */
+    public boolean lacksQuorum() {
+        return lacksQuorum;
     }
 
     synchronized List<String> problems() {
@@ -152,7 +161,15 @@ public final class PeerProbes {
             }
             sequence += Connectivity.BURST_SIZE;
             WriteShare ownShare = peers.isEmpty() ? WriteShare.UNKNOWN : share.get();
-            if (tick(peers.keySet(), vote.get(), ownShare)) {
+            List<Integer> logHosts =
+                    roster.current().members().stream()
+                            .filter(one ->
+                                    one.memberDisks().stream()
+                                            .anyMatch(disk ->
+                                                    disk.logSlot() != DiskEntry.NO_LOG_SLOT))
+                            .map(MachineEntry::number)
+                            .toList();
+            if (tick(peers.keySet(), logHosts, vote.get(), ownShare)) {
                 listeners.forEach(Thread.ofPlatform().daemon().name("peer-exclusion")::start);
             }
             List<String> problems = problems();
@@ -164,7 +181,8 @@ public final class PeerProbes {
     }
 
     /** Returns whether this machine has stepped aside or returned. */
-    private synchronized boolean tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare) {
+    private synchronized boolean tick(
+            Set<Integer> peers, List<Integer> logHosts, Vote ownVote, WriteShare ownShare) {
         ByteBuffer datagram = ByteBuffer.allocate(ProbeDatagrams.SIZE_BYTES);
         try {
             for (int i = 0;
@@ -179,6 +197,10 @@ public final class PeerProbes {
         }
         boolean wasExcluded = connectivity.isExcluded();
         connectivity.tick(peers, ownVote, ownShare);
+        lacksQuorum =
+                !logHosts.isEmpty()
+                        && 2 * logHosts.stream().filter(connectivity::isSilent).count()
+                                >= logHosts.size();
         return connectivity.isExcluded() != wasExcluded;
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -83,6 +84,11 @@ public final class ServerLog implements AutoCloseable {
         Path file = target.isEmpty() ? defaultFile : Path.of(target).toAbsolutePath();
         writer.start(() -> write(file));
         return Optional.of(file);
+    }
+
+    /** Does not warn about an unavailable log while a condition holds, which must not block. */
+    public void expectOutage(BooleanSupplier condition) {
+        root.getLoggerContext().addTurboFilter(new ExpectedOutage(condition));
     }
 
     private void enqueue(ILoggingEvent event) {

@@ -10,6 +10,8 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +43,21 @@ class ServerLogTest {
         assertThat(terminal.list)
                 .map(ILoggingEvent::getMessage)
                 .containsExactly("problem", "waiting");
+    }
+
+    @Test
+    void anExpectedOutageHidesNoOtherWarning() {
+        AtomicBoolean isLast = new AtomicBoolean();
+        try (ServerLog log = new ServerLog(root, "-")) {
+            log.expectOutage(isLast::get);
+            root.warn("cannot commit", new TimeoutException());
+            isLast.set(true);
+            root.warn("cannot commit", new TimeoutException());
+            root.warn("failed to write {}", "segment");
+        }
+        assertThat(terminal.list)
+                .map(event -> event.getLevel().toString())
+                .containsExactly("WARN", "INFO", "WARN");
     }
 
     @Test

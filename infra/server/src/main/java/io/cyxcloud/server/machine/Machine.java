@@ -48,6 +48,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -90,6 +91,7 @@ public final class Machine implements AutoCloseable {
     private volatile @Nullable LogReplicas logReplicas;
     private volatile @Nullable ClusterStatusReader statusReader;
     private volatile boolean isStarted;
+    private volatile BooleanSupplier lacksQuorum = () -> false;
     private int disklessRounds;
     private volatile Supplier<List<String>> linkProblems = List::of;
     private volatile Supplier<List<String>> warnings = List::of;
@@ -182,6 +184,7 @@ public final class Machine implements AutoCloseable {
         LogReplicas replicas = startLog(peers);
         PeerProbes probes = peers.probes();
         replicas.follow(probes);
+        lacksQuorum = probes::lacksQuorum;
         logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         ProcessMonitor monitor =
@@ -283,6 +286,11 @@ public final class Machine implements AutoCloseable {
         ResourceBudget budget = ResourceBudget.ofProcess();
         return budget.memory(
                 budget.metadataCacheBytes(config.metadata()), files.disks().directories().size());
+    }
+
+    /** Returns whether too few machines run for the log to work. Thread-safe; does not block. */
+    public boolean lacksQuorum() {
+        return lacksQuorum.getAsBoolean();
     }
 
     public RunDirectory runDirectory() {

@@ -129,6 +129,10 @@ public final class Connectivity {
         updateOwnReport();
     }
 
+    public boolean isSilent(int peer) {
+        return link(peer).filter(LinkHistory::isSilent).isPresent();
+    }
+
     public boolean isExcluded() {
         return isExcluded;
     }
