@@ -79,15 +79,18 @@ class PeerServiceTest {
         second.join(first.found().invite());
         PeerProbes probes = first.service().probes();
         probes.setVote(() -> LinkReport.Vote.LEADER);
+        second.store().updateSelf(self -> self.withDisk(1, disk -> disk.withLogSlot(0)));
         await().atMost(BOUND).until(() -> first.store().current().equals(second.store().current()));
         second.close();
         await().atMost(BOUND)
                 .until(
                         probes::ownProblem,
                         Optional.of("machine m2 is unreachable from m1")::equals);
+        await().atMost(BOUND).until(probes::lacksQuorum);
         second.restart();
         await().atMost(BOUND)
                 .until(() -> first.service().problems().isEmpty() && probes.ownProblem().isEmpty());
+        await().atMost(BOUND).until(() -> !probes.lacksQuorum());
     }
 
     @Test

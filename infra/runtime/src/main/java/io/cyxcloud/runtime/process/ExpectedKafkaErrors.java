@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 
 /**
- * Drops the warnings and errors that Kafka logs in normal operation, and keeps the other messages
- * of their loggers. Logback creates it. Thread-safe.
+ * Drops the warnings and errors that Kafka and Vert.x log in normal operation, and keeps the other
+ * messages of their loggers. Logback creates it. Thread-safe.
  */
 public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
     @Override
@@ -53,6 +53,9 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     // A disk is under /tmp, as in a trial. The state can be rebuilt from the log.
                     case "org.apache.kafka.streams.processor.internals.StateDirectory" ->
                             says(event, "Using an OS temp directory");
+                    // Both ends close a TLS connection at once, as when two machines stop.
+                    case "io.vertx.core.net.impl.ConnectionBase" ->
+                            says(event, "SSLEngine closed already");
                     default -> false;
                 };
         return expected ? FilterReply.DENY : FilterReply.NEUTRAL;

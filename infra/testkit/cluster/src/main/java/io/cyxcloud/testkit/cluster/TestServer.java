@@ -65,6 +65,9 @@ public final class TestServer implements AutoCloseable {
                             "could not join its group for",
                             "stopped sending heartbeats",
                             "cannot keep up",
+                            // Kafka's names for a request and a coordinator's write that have timed
+                            // out.
+                            "with a network exception|COORDINATOR_NOT_AVAILABLE|coordinator is not available",
                             // A transaction or a group session has expired.
                             "state is COMPLETE_ABORT|InvalidTxnStateException",
                             "TaskMigratedException|ProducerFencedException|InvalidProducerEpochException"));
