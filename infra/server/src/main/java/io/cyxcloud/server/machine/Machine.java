@@ -22,6 +22,7 @@ import io.cyxcloud.machine.log.LogReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.machine.peer.PeerProbes;
 import io.cyxcloud.machine.peer.PeerService;
+import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -47,6 +48,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
@@ -89,6 +91,7 @@ public final class Machine implements AutoCloseable {
     private volatile @Nullable LogReplicas logReplicas;
     private volatile @Nullable ClusterStatusReader statusReader;
     private volatile boolean isStarted;
+    private volatile BooleanSupplier lacksQuorum = () -> false;
     private int disklessRounds;
     private volatile Supplier<List<String>> linkProblems = List::of;
     private volatile Supplier<List<String>> warnings = List::of;
@@ -181,6 +184,7 @@ public final class Machine implements AutoCloseable {
         LogReplicas replicas = startLog(peers);
         PeerProbes probes = peers.probes();
         replicas.follow(probes);
+        lacksQuorum = probes::lacksQuorum;
         logReplicas = replicas;
         var _ = parts.<AutoCloseable>add(this::stopRoles);
         ProcessMonitor monitor =
@@ -284,6 +288,11 @@ public final class Machine implements AutoCloseable {
                 budget.metadataCacheBytes(config.metadata()), files.disks().directories().size());
     }
 
+    /** Returns whether too few machines run for the log to work. Thread-safe; does not block. */
+    public boolean lacksQuorum() {
+        return lacksQuorum.getAsBoolean();
+    }
+
     public RunDirectory runDirectory() {
         return files.run();
     }
@@ -325,7 +334,7 @@ public final class Machine implements AutoCloseable {
     /** Returns the file that clients must trust, if the certificate is self-signed. */
     public Optional<Path> authorityFile() {
         return SelfSignedTls.isEnabled(config)
-                ? Optional.of(credentialsFile().resolveSibling("pki/ca.crt"))
+                ? Optional.of(credentialsFile().resolveSibling(SharedState.ENDPOINT_AUTHORITY))
                 : Optional.empty();
     }
 
