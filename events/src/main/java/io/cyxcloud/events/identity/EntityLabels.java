@@ -11,16 +11,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path and tags of a user, group, role or managed policy.
+ * The path, tags and status of a user, group, role or managed policy.
  *
  * @param path the part of the ARN before the name; starts and ends with a slash
+ * @param disabled whether a user's keys are rejected, or a group's policies only deny
  */
-public record EntityLabels(String path, Map<String, String> tags) {
-    public static final EntityLabels NONE = new EntityLabels("/", Map.of());
+public record EntityLabels(String path, Map<String, String> tags, boolean disabled) {
+    public static final EntityLabels NONE = new EntityLabels("/", Map.of(), false);
     public static final int TAGS_MAX = 50;
 
-    /** The tag of a user whose keys are rejected, or of a group whose policies only deny. */
-    public static final String DISABLED = "cyx:disabled";
+    
 
     private static final Pattern PATH = Pattern.compile("/|/[!-~]{1,510}/");
     private static final Pattern KEY =
@@ -40,9 +40,7 @@ public record EntityLabels(String path, Map<String, String> tags) {
                 .orElse(null);
     }
 
-    public boolean disabled() {
-        return tags.containsKey(DISABLED);
-    }
+    
 
     /** Returns a copy with the command's changes. A key replaces or removes one in any case. */
     public EntityLabels with(IdentityCommand.ChangeLabels change) {
@@ -52,7 +50,7 @@ public record EntityLabels(String path, Map<String, String> tags) {
         change.set().keySet().forEach(changed::remove);
         Map<String, String> all = new HashMap<>(changed);
         all.putAll(change.set());
-        return new EntityLabels(Objects.requireNonNullElse(change.path(), path), all);
+        return new EntityLabels(Objects.requireNonNullElse(change.path(), path), all, Objects.requireNonNullElse(change.disabled(), disabled));
     }
 
     /** Returns the IAM rule that the path or a tag breaks, if any. Does not count the tags. */

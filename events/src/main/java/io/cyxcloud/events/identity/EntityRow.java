@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param attached names of the attached managed policies, sorted
  * @param groups names of the user's groups, sorted
  * @param sessionSecondsMax the longest session of a role
+ * @param source the MinIO policy that the document was translated from, only for display; empty for none
  */
 public record EntityRow(
         Entity entity,
@@ -28,7 +29,7 @@ public record EntityRow(
         List<String> attached,
         List<String> groups,
         EntityLabels labels,
-        int sessionSecondsMax) {
+        int sessionSecondsMax, String source) {
     public EntityRow {
         inline = List.copyOf(inline);
         attached = List.copyOf(attached);
@@ -37,7 +38,9 @@ public record EntityRow(
 
     /** Creates a row without policies or groups. */
     public static EntityRow of(
-            Entity entity, String id, String description, String document, long createdMs) {
+            Entity entity, String id, String description, String document, long createdMs) { return of(entity, id, description, document, "", createdMs); }
+
+public static EntityRow of(Entity entity, String id, String description, String document, String source, long createdMs) {
         return new EntityRow(
                 entity,
                 id,
@@ -50,11 +53,11 @@ public record EntityRow(
                 List.of(),
                 List.of(),
                 EntityLabels.NONE,
-                IdentityLimits.ROLE_SECONDS_DEFAULT);
+                IdentityLimits.ROLE_SECONDS_DEFAULT, source);
     }
 
     /** Returns a copy with a new document and the next version number. */
-    public EntityRow withDocument(String other, long atMs) {
+    public EntityRow withDocument(String other, String otherSource, long atMs) {
         return new EntityRow(
                 entity,
                 id,
@@ -66,8 +69,7 @@ public record EntityRow(
                 inline,
                 attached,
                 groups,
-                labels,
-                sessionSecondsMax);
+                labels, sessionSecondsMax, otherSource);
     }
 
     public EntityRow withInline(List<InlinePolicy> policies) {
@@ -94,8 +96,7 @@ public record EntityRow(
                 inline,
                 attached,
                 groups,
-                other,
-                sessionSecondsMax);
+                other, sessionSecondsMax, source);
     }
 
     /** Returns a copy with the command's changes. */
@@ -112,7 +113,7 @@ public record EntityRow(
                 attached,
                 groups,
                 labels,
-                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax());
+                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax(), source);
     }
 
     public boolean hasNoPoliciesOrGroups() {
@@ -132,7 +133,6 @@ public record EntityRow(
                 policies,
                 managed,
                 memberships,
-                labels,
-                sessionSecondsMax);
+                labels, sessionSecondsMax, source);
     }
 }

@@ -94,7 +94,7 @@ public sealed interface IdentityCommand {
 
     /**
      * Replaces an access key in one step. A null part keeps its value, as do the status and the
-     * creation time. See {@link KeyLimits} for the policy and the expiry.
+     * creation time. See {@link KeyLimits} for the policy and the expiry. The source in the notes changes with the policy, and only then.
      */
     record EditAccessKey(
             CommandId commandId,
@@ -102,7 +102,7 @@ public sealed interface IdentityCommand {
             @Nullable EncryptedSecret secret,
             @Nullable String policy,
             @Nullable Long expiresMs,
-            long atMs)
+            long atMs, @Nullable KeyNotes notes)
             implements ForUser {
         @Override
         public String subject() {
@@ -142,22 +142,20 @@ public sealed interface IdentityCommand {
      *
      * @param id random id chosen by the sender and never reused; 64 hex digits for a role
      * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
+     * @param source see {@link EntityRow#source}
      */
     record CreateEntity(
             CommandId commandId,
             Entity entity,
             String id,
-            String description,
-            String document,
-            long atMs)
-            implements ForEntity {}
+            String description, String document, long atMs, String source) implements ForEntity {
+public CreateEntity(CommandId commandId, Entity entity, String id, String description, String document, long atMs) { this(commandId, entity, id, description, document, atMs, ""); } }
 
     /** Deletes a group, role or managed policy that nothing depends on. */
     record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 
     /** Replaces the document of a managed policy or the trust policy of a role. */
-    record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs)
-            implements ForEntity {}
+    record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs, String source) implements ForEntity {}
 
     /**
      * Sets or removes an inline policy of a user, group or role.
@@ -174,11 +172,12 @@ public sealed interface IdentityCommand {
             implements ForEntity {}
 
     /**
-     * Changes the path or the tags of an entity.
+     * Changes the path, the tags or the status of an entity.
      *
      * @param path the new path; null to keep it
      * @param set tags to add or replace
      * @param remove keys of the tags to remove
+     * @param disabled null to keep the status
      */
     record ChangeLabels(
             CommandId commandId,
@@ -186,7 +185,7 @@ public sealed interface IdentityCommand {
             @Nullable String path,
             Map<String, String> set,
             List<String> remove,
-            long atMs)
+            long atMs, @Nullable Boolean disabled)
             implements ForEntity {
         public ChangeLabels {
             set = Map.copyOf(set);

@@ -14,6 +14,7 @@ import io.cyxcloud.events.identity.IdentityCommand.DeleteAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.EditAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.SetAccessKeyStatus;
 import io.cyxcloud.events.identity.KeyLimits;
+import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -174,19 +175,19 @@ record AccessKeyRoutes(Identities identities) {
         return new AccessKeyPair(accessKey, secret);
     }
 
-    private static KeyLimits limits(@Nullable String policy, @Nullable Long expiresMs, long nowMs) {
+    private static KeyLimits limits(@Nullable String policy, @Nullable Long expiresMs, @Nullable KeyNotes notes, long nowMs) {
         if (expiresMs != null && (expiresMs <= nowMs || expiresMs > EXPIRES_MS_MAX)) {
             throw AdminException.invalid(
                     "the expiry must be in the future, and before the year 10000");
         }
         return new KeyLimits(
                 policy == null ? "" : IdentityPolicies.check(policy),
-                expiresMs == null ? 0 : expiresMs);
+                expiresMs == null ? 0 : expiresMs, Objects.requireNonNullElse(notes, KeyNotes.NONE));
     }
 
     private UserApi.CreatedKey create(Caller caller, UserApi.NewKey key) throws IOException {
         AccessKeyPair pair = pair(key.accessKey(), key.secret());
-        KeyLimits limits = limits(key.policy(), key.expiresMs(), caller.nowMs());
+        KeyLimits limits = limits(key.policy(), key.expiresMs(), key.notes(), caller.nowMs());
         EncryptedSecret secret = identities.registry().encryptSecret(pair);
         var _ =
                 identities.execute(id ->
@@ -205,7 +206,7 @@ record AccessKeyRoutes(Identities identities) {
         KeyLimits limits =
                 limits(
                         "".equals(key.policy()) ? null : key.policy(),
-                        Objects.equals(key.expiresMs(), 0L) ? null : key.expiresMs(),
+                        Objects.equals(key.expiresMs(), 0L) ? null : key.expiresMs(), key.notes(),
                         caller.nowMs());
         String policy = key.policy() == null ? null : limits.policy();
         EncryptedSecret secret =
@@ -214,7 +215,7 @@ record AccessKeyRoutes(Identities identities) {
                         : identities.registry().encryptSecret(pair(key.accessKey(), key.secret()));
         return identities.change(id ->
                 new EditAccessKey(
-                        id, key.accessKey(), secret, policy, key.expiresMs(), caller.nowMs()));
+                        id, key.accessKey(), secret, policy, key.expiresMs(), caller.nowMs(), key.notes()));
     }
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */

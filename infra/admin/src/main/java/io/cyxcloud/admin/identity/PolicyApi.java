@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The endpoints for managed, built-in and inline policies. */
 public final class PolicyApi {
     /**
-     * A managed or built-in policy. {@code document} is null unless the caller may perform
+     * A managed or built-in policy. {@code source} is the MinIO policy that it was translated from, or empty. It and {@code document} are null unless the caller may perform
      * iam:GetPolicyVersion.
      */
     public record Policy(
@@ -18,13 +18,13 @@ public final class PolicyApi {
             String description,
             boolean builtIn,
             int attachmentCount,
-            @Nullable String document) {}
+            @Nullable String document, @Nullable String source) {}
 
     public record PolicyList(List<Policy> policies) {}
 
-    public record NewPolicy(String name, @Nullable String description, String document) {}
+    public record NewPolicy(String name, @Nullable String description, String document, @Nullable String source) {}
 
-    public record PolicyChange(String name, String document) {}
+    public record PolicyChange(String name, String document, @Nullable String source) {}
 
     /** A policy of a user, group or role. {@code document} is null for an attached one. */
     public record HeldPolicy(String policy, boolean managed, @Nullable String document) {}

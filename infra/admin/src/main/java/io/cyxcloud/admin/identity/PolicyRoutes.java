@@ -52,7 +52,7 @@ record PolicyRoutes(Identities identities) {
                                                                         policy.description(), ""),
                                                                 IdentityPolicies.check(
                                                                         policy.document()),
-                                                                caller.nowMs()))),
+                                                                caller.nowMs(), Objects.toString(policy.source(), "")))),
                                 new Route<>(
                                         PolicyApi.UPDATE,
                                         policy -> identities.arn(Entity.policy(policy.name())),
@@ -63,7 +63,7 @@ record PolicyRoutes(Identities identities) {
                                                                 Entity.policy(policy.name()),
                                                                 IdentityPolicies.check(
                                                                         policy.document()),
-                                                                caller.nowMs()))),
+                                                                caller.nowMs(), Objects.toString(policy.source(), "")))),
                                 new Route<>(
                                         PolicyApi.DELETE,
                                         policy -> identities.arn(Entity.policy(policy.name())),

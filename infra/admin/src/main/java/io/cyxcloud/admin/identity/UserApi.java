@@ -5,6 +5,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.events.identity.AccessKeyStatus;
+import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.runtime.json.Secret;
 import io.cyxcloud.s3.protocol.core.Hashes;
 import java.io.IOException;
@@ -90,7 +91,8 @@ public final class UserApi {
             @Secret @Nullable String secret,
             @Nullable String policy,
             @Nullable Long expiresMs,
-            @Nullable AccessKeyStatus status) {
+            @Nullable AccessKeyStatus status, @Nullable KeyNotes notes) {
+public NewKey(String name, @Nullable String accessKey, @Nullable String secret, @Nullable String policy, @Nullable Long expiresMs, @Nullable AccessKeyStatus status) { this(name, accessKey, secret, policy, expiresMs, status, null); }
 
         @Override
         public String toString() {
@@ -111,7 +113,7 @@ public final class UserApi {
             String accessKey,
             @Secret @Nullable String secret,
             @Nullable String policy,
-            @Nullable Long expiresMs) {
+            @Nullable Long expiresMs, @Nullable KeyNotes notes) {
         @Override
         public String toString() {
             return "edit of " + accessKey;

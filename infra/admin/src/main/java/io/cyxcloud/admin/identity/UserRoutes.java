@@ -199,11 +199,10 @@ record UserRoutes(Identities identities) {
                 endpoint,
                 change -> identities.arn(new Entity(kind, change.name())),
                 (caller, change) -> {
-                    String tag = EntityLabels.DISABLED;
-                    Map<String, String> set = change.disabled() ? Map.of(tag, "true") : Map.of();
+                    
                     Entity entity = new Entity(kind, change.name());
                     return identities.change(id ->
-                            new ChangeLabels(id, entity, null, set, List.of(tag), caller.nowMs()));
+                            new ChangeLabels(id, entity, null, Map.of(), List.of(), caller.nowMs(), change.disabled()));
                 });
     }
 }

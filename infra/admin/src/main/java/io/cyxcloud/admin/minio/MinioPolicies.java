@@ -6,11 +6,13 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.StoredDocuments.Stored;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.request.Reply;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -59,7 +61,7 @@ public final class MinioPolicies {
     public static Optional<PolicyApi.NewPolicy> storedBuiltIn(String name) {
         return Optional.of(name)
                 .filter(BUILT_IN::containsKey)
-                .map(_ -> stored(name, StoredDocuments.ofPolicy(name, builtIn(name))));
+                .map(_ -> stored(name, StoredDocuments.ofPolicy( builtIn(name))));
     }
 
     /** Returns the name under which MinIO's clients know a stored policy. */
@@ -77,17 +79,17 @@ public final class MinioPolicies {
         if (name.contains(",")) {
             throw AdminException.invalid("the name of a policy must not contain a comma");
         }
-        String document = StoredDocuments.ofPolicy(name, call.body(".*"));
+        Stored policy = StoredDocuments.ofPolicy( call.body(".*"));
         List<PolicyApi.Policy> parts = new MinioPolicies(call).parts(name);
-        if (parts.isEmpty() && !create(call, name, document)) {
+        if (parts.isEmpty() && !create(call, name, policy)) {
             parts = new MinioPolicies(call).parts(name);
         }
         for (PolicyApi.Policy part : parts) {
             // An update restarts the time from which the policy's users may read the past.
-            if (!document.equals(part.document())) {
-                call.change(PolicyApi.UPDATE, new PolicyApi.PolicyChange(part.name(), document));
+            if (!policy.document().equals(part.document()) || !policy.source().equals(part.source())) {
+                call.change(PolicyApi.UPDATE, new PolicyApi.PolicyChange(part.name(), policy.document(), policy.source()));
             }
-            document = StoredDocuments.NOTHING;
+            policy = new Stored(StoredDocuments.NOTHING, "");
         }
         return MinioCall.OK;
     }
@@ -140,7 +142,7 @@ public final class MinioPolicies {
         if (!parts(name).isEmpty()) {
             return parts(name).stream().map(PolicyApi.Policy::name).toList();
         }
-        var _ = create(call, name, StoredDocuments.ofPolicy(name, builtIn(name)));
+        var _ = create(call, name, StoredDocuments.ofPolicy( builtIn(name)));
         return List.of(MinioNames.POLICY_PREFIX + "-" + name);
     }
 
@@ -151,14 +153,14 @@ public final class MinioPolicies {
                                 && String.valueOf(part.document()).contains("\"Deny\""));
     }
 
-    private static boolean create(MinioCall call, String name, String document)
+    private static boolean create(MinioCall call, String name, Stored policy)
             throws IOException, InterruptedException {
-        return call.create(PolicyApi.CREATE, stored(name, document));
+        return call.create(PolicyApi.CREATE, stored(name, policy));
     }
 
-    private static PolicyApi.NewPolicy stored(String name, String document) {
+    private static PolicyApi.NewPolicy stored(String name, Stored policy) {
         return new PolicyApi.NewPolicy(
-                MinioNames.POLICY_PREFIX + "-" + name, "Written for MinIO", document);
+                MinioNames.POLICY_PREFIX + "-" + name, "Written for MinIO", policy.document(), policy.source());
     }
 
     /** A policy with the prefix hides one without it. */
@@ -168,9 +170,9 @@ public final class MinioPolicies {
     }
 
     private JsonNode shown(String name) {
-        List<String> documents =
+        List<Stored> documents =
                 parts(name).stream()
-                        .map(part -> call.visible(part.document(), "iam:GetPolicyVersion"))
+                        .map(part -> new Stored(call.visible(part.document(), "iam:GetPolicyVersion"), Objects.toString(part.source(), "")))
                         .toList();
         return documents.isEmpty() ? builtIn(name) : StoredDocuments.shown(documents);
     }

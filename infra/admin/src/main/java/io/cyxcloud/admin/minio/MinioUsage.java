@@ -87,8 +87,7 @@ final class MinioUsage {
                                         .credentials()
                                         .stored(credential.accessKey())
                                         .orElseThrow(S3Error.INVALID_ACCESS_KEY_ID::failure)
-                                        .limits()
-                                        .policy()));
+                                        .limits()));
         ArrayNode buckets = account.putArray("Buckets");
         for (BucketRow row : buckets(call)) {
             S3Permissions permissions = S3Permissions.of(call.cluster, call.caller, row);

@@ -72,7 +72,7 @@ final class MinioUsers {
                         .isPresent();
         call.change(
                 call.forKeysOf(name, UserApi.EDIT_OWN_KEY, UserApi.EDIT_KEY),
-                new UserApi.KeyEdit(name, isSame ? null : secret, null, null));
+                new UserApi.KeyEdit(name, isSame ? null : secret, null, null, null));
     }
 
     /** Deletes the keys first, so that none outlives a Deny. */

@@ -8,11 +8,14 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.admin.identity.UserRegistry;
+import io.cyxcloud.admin.minio.StoredDocuments.Stored;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.InlinePolicy;
+import io.cyxcloud.events.identity.KeyLimits;
+import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.jobs.migration.core.MinioCaller;
 import io.cyxcloud.s3.auth.core.AccessKeys.StoredKey;
 import io.cyxcloud.s3.identity.AccessKeyPair;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * those of root belong to a user with root's name, which may use S3.
  */
 final class ServiceAccounts {
-    private static final int LABEL_CHARS_MAX = 256;
+    static final int LABEL_CHARS_MAX = 256;
 
     private ServiceAccounts() {}
 
@@ -52,18 +55,15 @@ final class ServiceAccounts {
                 Objects.toString(MinioCall.text(body, "accessKey"), generated.accessKey());
         String secret = Objects.toString(MinioCall.text(body, "secretKey"), generated.secret());
         long expiresMs = Objects.requireNonNullElse(expiresMs(body, "expiration"), 0L);
-        String document =
-                StoredDocuments.withNotes(
-                        document(call, user, accessKey, body.path("policy")),
-                        labels(body, "name", body.has("description") ? "description" : "comment"));
+        Stored policy = document(call, user, body.path("policy"));
+var notes = new KeyNotes(label(body, "name", ""), label(body, "description", label(body, "comment", "")), policy.source());
         var key =
                 new UserApi.NewKey(
                         user,
                         accessKey,
-                        secret,
-                        document,
+                        secret, policy.document(),
                         expiresMs == 0 ? null : expiresMs,
-                        status(MinioCall.text(body, "status")));
+                        status(MinioCall.text(body, "status")), notes);
         if (user.equals(call.rootName())) {
             createRootHolder(call);
         }
@@ -113,23 +113,15 @@ final class ServiceAccounts {
                 call.decryptedBody("new(Policy|SecretKey|Status|Name|Description|Expiration)");
         String status = MinioCall.text(body, "newStatus");
         var change = new UserApi.KeyChange(key.accessKey(), status(status));
-        ObjectNode labels = labels(body, "newName", "newDescription");
-        String document = null;
-        if (body.hasNonNull("newPolicy")) {
-            document =
-                    StoredDocuments.withNotes(
-                            document(call, user, key.accessKey(), body.path("newPolicy")),
-                            labels(key).setAll(labels));
-        } else if (!labels.isEmpty()) {
-            document = StoredDocuments.withNotes(key.limits().policy(), labels);
-        }
-        var edit =
+        Stored policy = body.hasNonNull("newPolicy") ? document(call, user, body.path("newPolicy")) : null;
+KeyNotes old = key.limits().notes();
+var notes = new KeyNotes(label(body, "newName", old.name()), label(body, "newDescription", old.description()), policy == null ? old.source() : policy.source());
+var edit =
                 new UserApi.KeyEdit(
                         key.accessKey(),
                         MinioCall.text(body, "newSecretKey"),
-                        document,
-                        expiresMs(body, "newExpiration"));
-        if (!edit.equals(new UserApi.KeyEdit(key.accessKey(), null, null, null))) {
+                        policy == null ? null : policy.document(), expiresMs(body, "newExpiration"), notes);
+        if (!edit.equals(new UserApi.KeyEdit(key.accessKey(), null, null, null, old))) {
             call.change(call.forKeysOf(user, UserApi.EDIT_OWN_KEY, UserApi.EDIT_KEY), edit);
         }
         if (status != null) {
@@ -158,7 +150,7 @@ final class ServiceAccounts {
             var _ = MinioAttachments.attached(call, Entity.user(key.userName()));
         }
         ObjectNode view =
-                view(key).put("policy", policy(call, key.userName(), document).toString());
+                view(key).put("policy", policy(call, key.userName(), key.limits()).toString());
         if (key.limits().expiresMs() == 0) {
             view.remove("expiration");
         }
@@ -169,10 +161,10 @@ final class ServiceAccounts {
     }
 
     /** Returns a key's policy, or those that it inherits. It does not authorize the caller. */
-    static JsonNode policy(MinioCall call, String user, String document)
+    static JsonNode policy(MinioCall call, String user, KeyLimits key)
             throws IOException, InterruptedException {
-        if (!StoredDocuments.inherits(document)) {
-            return StoredDocuments.shown(List.of(document));
+        if (!StoredDocuments.inherits(key.policy())) {
+            return StoredDocuments.shown(List.of(new Stored(key.policy(), key.notes().source())));
         }
         UserRegistry registry = UserRegistry.of(call.cluster);
         List<EntityRow> holders =
@@ -187,7 +179,7 @@ final class ServiceAccounts {
                                                                 .stream())
                                                 .filter(group -> !group.labels().disabled())))
                         .toList();
-        Stream<String> attached =
+        Stream<Stored> attached =
                 holders.stream()
                         .flatMap(row -> row.attached().stream())
                         .distinct()
@@ -196,9 +188,9 @@ final class ServiceAccounts {
                                         .entity(Entity.policy(name))
                                         .or(() -> BuiltInPolicies.find(name))
                                         .stream())
-                        .map(EntityRow::document);
-        Stream<String> inline =
-                holders.stream().flatMap(row -> row.inline().stream()).map(InlinePolicy::document);
+                        .map(row -> new Stored(row.document(), row.source()));
+        Stream<Stored> inline =
+                holders.stream().flatMap(row -> row.inline().stream()).map(one -> new Stored(one.document(), ""));
         return StoredDocuments.shown(Stream.concat(attached, inline).toList());
     }
 
@@ -270,7 +262,7 @@ final class ServiceAccounts {
     }
 
     private static ObjectNode view(StoredKey key) {
-        return labels(key)
+        return MinioCall.object().put("name", key.limits().notes().name()).put("description", key.limits().notes().description()).removeIf(label -> label.asText().isEmpty())
                 .put("accessKey", key.accessKey())
                 .put("parentUser", key.userName())
                 .put("accountStatus", key.status() == AccessKeyStatus.ACTIVE ? "on" : "off")
@@ -298,28 +290,17 @@ final class ServiceAccounts {
                 "The service account " + accessKey + " is not found.");
     }
 
-    private static String document(MinioCall call, String user, String accessKey, JsonNode policy) {
-        return StoredDocuments.ofKey(
-                accessKey, policy, MinioCaller.serviceAccount(user, user.equals(call.rootName())));
+    private static Stored document(MinioCall call, String user, JsonNode policy) {
+        return StoredDocuments.ofKey( policy, MinioCaller.serviceAccount(user, user.equals(call.rootName())));
     }
 
-    private static ObjectNode labels(StoredKey key) {
-        return StoredDocuments.notes(key.limits().policy())
-                .retain("name", "description")
-                .removeIf(value -> !value.isTextual());
-    }
-
-    private static ObjectNode labels(JsonNode body, String nameField, String descriptionField) {
-        ObjectNode labels =
-                MinioCall.object()
-                        .put("name", MinioCall.text(body, nameField))
-                        .put("description", MinioCall.text(body, descriptionField))
-                        .removeNulls();
-        if (labels.valueStream().anyMatch(label -> label.asText().length() > LABEL_CHARS_MAX)) {
+    private static String label(JsonNode body, String field, String otherwise) {
+String label = Objects.toString(MinioCall.text(body, field), otherwise);
+if (label.length() > LABEL_CHARS_MAX) {
             throw AdminException.invalid(
                     "a name or description can have " + LABEL_CHARS_MAX + " characters");
         }
-        return labels;
+        return label;
     }
 
     private static AccessKeyStatus status(@Nullable String text) {

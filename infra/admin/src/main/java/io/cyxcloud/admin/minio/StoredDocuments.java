@@ -18,12 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts between MinIO's policies and stored documents. Clients expect to read back what they
- * sent, so a document's Id keeps that, as JSON. It has no part in authorization. Thread-safe.
+ * Converts between MinIO's policies and stored documents. Thread-safe.
  */
 final class StoredDocuments {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredDocuments.class);
-    private static final String ID_PREFIX = "MinIO ";
+    /** A document, and the policy that clients sent and expect to read back, or empty. */
+record Stored(String document, String source) {}
 
     /** A document needs a statement. This one has no effect. */
     static final String NOTHING =
@@ -36,105 +35,62 @@ final class StoredDocuments {
     private StoredDocuments() {}
 
     /** Returns the document of a managed policy. Throws if the policy cannot keep its meaning. */
-    static String ofPolicy(String name, JsonNode policy) {
+    static Stored ofPolicy( JsonNode policy) {
         MinioPolicy translated = SubmittedPolicy.translate(policy, MinioCaller.USER);
         if (!translated.equals(SubmittedPolicy.translate(policy, MinioCaller.KEY_OF_USER))) {
             throw AdminException.invalid(
                     "aws:principaltype cannot tell a user from its service accounts here: give those their own policies");
         }
-        return document(name, policy, translated, EntityKind.POLICY.documentCharsMax());
+        return document(policy, translated, EntityKind.POLICY.documentCharsMax());
     }
 
     /** Returns the document of a service account. A blank policy inherits the parent's rights. */
-    static String ofKey(String accessKey, JsonNode given, MinioCaller caller) {
+    static Stored ofKey( JsonNode given, MinioCaller caller) {
         JsonNode policy = given.isTextual() ? parse(given.asText()) : given;
         if (policy.isNull()
                 || policy.isMissingNode()
                 || (policy.isObject()
                         && policy.valueStream()
                                 .allMatch(one -> one.isEmpty() && one.asText("").isEmpty()))) {
-            return INHERITED;
+            return new Stored(INHERITED, "");
         }
         return document(
-                accessKey,
                 policy,
                 SubmittedPolicy.translate(policy, caller).withBucketListing(),
-                IdentityLimits.KEY_POLICY_CHARS_MAX);
+                IdentityLimits.KEY_POLICY_CHARS_MAX - 2 * ServiceAccounts.LABEL_CHARS_MAX);
     }
 
-    private static String document(
-            String name, JsonNode policy, MinioPolicy translated, int charsMax) {
+    private static Stored document( JsonNode policy, MinioPolicy translated, int charsMax) {
         String plain = translated.statements().isEmpty() ? NOTHING : translated.document();
         if (plain.length() > charsMax) {
             throw AdminException.invalid(
                     "the policy needs %d characters here, and the limit is %d: divide it"
                             .formatted(plain.length(), charsMax));
         }
-        translated
-                .losses()
-                .forEach(loss ->
-                        LOG.warn(
-                                "the policy {} is stricter than in MinIO: it {}",
-                                Json.text(name),
-                                loss));
-        String noted =
-                withNotes(
-                        plain,
-                        MinioCall.object().put("digest", digest(plain)).set("policy", policy));
-        return noted.length() > charsMax ? plain : noted;
+        String source = policy.toString();
+return new Stored(plain, plain.length() + source.length() > charsMax ? "" : source);
     }
 
     /** Returns whether a key's document leaves it the S3 rights of its user. */
     static boolean inherits(String document) {
         return document.isEmpty()
-                || List.of(digest(INHERITED), digest(MinioNames.ALL_OF_S3))
-                        .contains(digest(document));
+                || List.of(statements(INHERITED), statements(MinioNames.ALL_OF_S3))
+                        .contains(statements(document));
     }
 
-    /** Returns a key's or policy's document with more notes in its Id. */
-    static String withNotes(String document, ObjectNode more) {
-        return more.isEmpty()
-                ? document
-                : parse(document.isEmpty() ? INHERITED : document)
-                        .put("Id", ID_PREFIX + notes(document).setAll(more))
-                        .toString();
-    }
+    /** Merges documents into one policy. Each appears as its source, if it has one. */
+static ObjectNode shown(List<Stored> documents) {
+ObjectNode policy = MinioCall.object().put("Version", "2012-10-17");
+ArrayNode statements = policy.putArray("Statement");
+documents.stream().map(one -> isPolicy(one.source()) ? one.source() : one.document()).filter(text -> !text.equals(NOTHING)).forEach(text -> statements.addAll(statements(text)));
+return policy; }
 
-    static ObjectNode notes(String document) {
-        String id = document.isEmpty() ? "" : parse(document).path("Id").asText();
-        try {
-            return id.startsWith(ID_PREFIX)
-                    ? parse(id.substring(ID_PREFIX.length()))
-                    : MinioCall.object();
-        } catch (AdminException e) {
-            return MinioCall.object(); // Another API has set this Id.
-        }
-    }
+/** The admin API stores any text as a source, which must not make a listing fail. */
+private static boolean isPolicy(String source) { try { return !source.isEmpty() && parse(source).has("Statement"); } catch (AdminException _) { return false; } }
 
-    /**
-     * Merges documents into one policy. Each appears as it was sent, unless it was edited since.
-     */
-    static ObjectNode shown(List<String> documents) {
-        ObjectNode policy = MinioCall.object().put("Version", "2012-10-17");
-        ArrayNode statements = policy.putArray("Statement");
-        for (String document : documents) {
-            JsonNode notes = notes(document);
-            boolean isCurrent = notes.path("digest").asText().equals(digest(document));
-            if (!document.equals(NOTHING)) {
-                statements.addAll(
-                        MinioPolicy.elements(
-                                (isCurrent ? notes.path("policy") : parse(document))
-                                        .path("Statement")));
-            }
-        }
-        return policy;
-    }
+private static List<JsonNode> statements(String document) { return MinioPolicy.elements(parse(document).path("Statement")); }
 
-    private static String digest(String document) {
-        return MessageDigests.sha256Hex(parse(document).path("Statement").toString());
-    }
-
-    static ObjectNode parse(String document) {
+static ObjectNode parse(String document) {
         return (ObjectNode) MinioCall.parse(document.getBytes(UTF_8), ".*");
     }
 }

@@ -100,12 +100,12 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
                 plan.add(
                         "create policy " + name,
                         PolicyApi.CREATE,
-                        new PolicyApi.NewPolicy(name, null, policy.getValue()));
+                        new PolicyApi.NewPolicy(name, null, policy.getValue(), null));
             } else if (!CanonicalSettings.isSamePolicy(policy.getValue(), found.get().document())) {
                 plan.add(
                         "replace policy " + name,
                         PolicyApi.UPDATE,
-                        new PolicyApi.PolicyChange(name, policy.getValue()));
+                        new PolicyApi.PolicyChange(name, policy.getValue(), null));
             }
         }
         for (Holder group : groups) {

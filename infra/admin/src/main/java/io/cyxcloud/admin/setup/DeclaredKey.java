@@ -92,7 +92,7 @@ record DeclaredKey(String accessKey, String location, UserApi.NewKey key) {
                         "change" + subject + " (new secret, policy or expiry)",
                         UserApi.EDIT_KEY,
                         new UserApi.KeyEdit(
-                                accessKey, key.secret(), key.policy(), key.expiresMs()));
+                                accessKey, key.secret(), key.policy(), key.expiresMs(), null));
             }
             if (key.status() == AccessKeyStatus.ACTIVE) {
                 planStatus(plan, found, AccessKeyStatus.ACTIVE, subject);

@@ -27,7 +27,7 @@ class StoredDocumentsTest {
     private static Caller holder(JsonNode... policies) {
         return Accounts.member(
                 Stream.of(policies)
-                        .map(one -> IdentityPolicies.check(StoredDocuments.ofPolicy("p", one)))
+                        .map(one -> IdentityPolicies.check(StoredDocuments.ofPolicy(one).document()))
                         .flatMap(document ->
                                 MinioPolicy.elements(
                                         StoredDocuments.parse(document).path("Statement"))
@@ -50,7 +50,7 @@ class StoredDocumentsTest {
                 "'Effect':'Deny','Action':'s3:GetObject','Resource':'arn:aws:s3::b/*'"
             })
     void rejectsAPolicyThatWouldChangeItsMeaning(String statement) {
-        assertThatThrownBy(() -> StoredDocuments.ofPolicy("p", policy(statement)))
+        assertThatThrownBy(() -> StoredDocuments.ofPolicy( policy(statement)))
                 .isInstanceOfSatisfying(
                         RuntimeException.class,
                         e ->
@@ -67,11 +67,11 @@ class StoredDocumentsTest {
                 "'Effect':'Allow','Action':'admin:Prometheus'",
                 "'Effect':'Allow','Action':'s3:ListBucket','Resource':'arn:aws:s3:::b','Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}"
             })
-    void showsAPolicyAsItWasSentUntilItIsEdited(String statement) {
-        String stored = IdentityPolicies.check(StoredDocuments.ofPolicy("p", policy(statement)));
+    void showsAPolicyAsItWasSent(String statement) {
+        var stored = StoredDocuments.ofPolicy(policy(statement));
+assertThat(IdentityPolicies.check(stored.document())).doesNotContain("\"Id\"");
         assertThat(StoredDocuments.shown(List.of(stored))).isEqualTo(policy(statement));
-        assertThat(StoredDocuments.shown(List.of(stored.replaceFirst("Allow", "Deny"))).toString())
-                .contains("Deny");
+        
     }
 
     @Test
@@ -105,8 +105,7 @@ class StoredDocumentsTest {
                                 policy(READ).toString()))
                 .filteredOn(text ->
                         StoredDocuments.inherits(
-                                StoredDocuments.ofKey(
-                                        "k", StoredDocuments.parse(text), MinioCaller.KEY_OF_USER)))
+                                StoredDocuments.ofKey( StoredDocuments.parse(text), MinioCaller.KEY_OF_USER).document()))
                 .containsExactly("{}");
     }
 }

@@ -108,7 +108,7 @@ public final class IdentityImport {
         if (existing == null) {
             change(
                     PolicyApi.CREATE,
-                    new PolicyApi.NewPolicy(name, "Imported from MinIO", document));
+                    new PolicyApi.NewPolicy(name, "Imported from MinIO", document, null));
         } else if (!CanonicalSettings.isSamePolicy(document, existing.document())) {
             throw AdminException.conflict("a different policy has this name");
         }

@@ -126,14 +126,14 @@ final class IdentitySnapshots {
         switch (change) {
             case AccessKeyCreated _ -> {
                 put(subject, key);
-                add(POLICY_CHARS, key.limits().policy().length());
+                add(POLICY_CHARS, key.limits().sizeChars());
             }
             case AccessKeyStatusChanged set -> put(subject, key.with(key.secret(), set.status()));
             case SecretRewrapped set ->
                     put(subject, key.with(key.secret().rewrapped(set.key()), key.status()));
             case AccessKeyDeleted _ -> {
                 put(subject, null);
-                add(POLICY_CHARS, -key.limits().policy().length());
+                add(POLICY_CHARS, -key.limits().sizeChars());
             }
         }
     }

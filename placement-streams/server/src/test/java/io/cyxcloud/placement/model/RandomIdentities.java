@@ -91,7 +91,7 @@ public final class RandomIdentities {
                             kind.documentCharsMax() == 0 ? "" : "{}",
                             atMs);
             case 2 -> new DeleteEntity(id, entity, atMs);
-            case 3 -> new ReplaceDocument(id, entity, "{ }", atMs);
+            case 3 -> new ReplaceDocument(id, entity, "{ }", atMs, "");
             case 4 ->
                     new SetInlinePolicy(
                             id,

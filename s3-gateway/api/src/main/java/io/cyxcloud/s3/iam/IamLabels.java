@@ -72,7 +72,7 @@ final class IamLabels {
     /** Returns the labels of the entity to create. Rejects invalid ones before it exists. */
     static EntityLabels requested(IamCall call) {
         String path = Objects.requireNonNullElse(call.form().first("Path"), "/");
-        EntityLabels labels = new EntityLabels(path, call.form().tags());
+        EntityLabels labels = new EntityLabels(path, call.form().tags(), false);
         Optional<String> problem = labels.problem();
         if (problem.isPresent()) {
             throw IamError.INVALID_INPUT.failure(problem.get());
@@ -105,14 +105,10 @@ final class IamLabels {
             @Nullable String path,
             Map<String, String> set,
             List<String> remove) {
-        if (Stream.concat(set.keySet().stream(), remove.stream())
-                .anyMatch(EntityLabels.DISABLED::equalsIgnoreCase)) {
-            throw IamError.INVALID_INPUT.failure(
-                    "The tag " + EntityLabels.DISABLED + " is reserved for the admin API.");
-        }
+        
         var _ =
                 call.execute(
                         new ChangeLabels(
-                                call.commandId(), entity, path, set, remove, call.nowMs()));
+                                call.commandId(), entity, path, set, remove, call.nowMs(), null));
     }
 }

@@ -128,8 +128,8 @@ final class IamPolicies {
         var _ =
                 call.execute(
                         new ReplaceDocument(
-                                call.commandId(), policy.entity(), document, call.nowMs()));
-        writeVersion(out, "PolicyVersion", policy.withDocument(document, call.nowMs()), false);
+                                call.commandId(), policy.entity(), document, call.nowMs(), ""));
+        writeVersion(out, "PolicyVersion", policy.withDocument(document, "", call.nowMs()), false);
     }
 
     private static void getVersion(IamCall call, XmlWriter out) {

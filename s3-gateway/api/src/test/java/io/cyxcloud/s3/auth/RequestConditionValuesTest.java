@@ -254,7 +254,7 @@ class RequestConditionValuesTest {
 
     @Test
     void principalTagsComeFromTheRequester() {
-        EntityLabels labels = new EntityLabels("/", Map.of("Team", "x"));
+        EntityLabels labels = new EntityLabels("/", Map.of("Team", "x"), false);
         GlobalConditionValues values =
                 new GlobalConditionValues(
                         RequestHead.of("GET", "/", Headers.of(Map.of())),

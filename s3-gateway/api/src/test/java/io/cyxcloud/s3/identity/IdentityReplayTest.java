@@ -170,7 +170,7 @@ class IdentityReplayTest {
             case 7 -> new DeleteAccessKey(id, key, number);
             case 8 -> new CreateEntity(id, policy, owner(number), "", deny, number);
             case 9 -> new DeleteEntity(id, policy, number - random.nextLong(number + 1L));
-            case 10 -> new ReplaceDocument(id, policy, deny, number);
+            case 10 -> new ReplaceDocument(id, policy, deny, number, "");
             default ->
                     new SetAttachment(
                             id, Entity.user(user), policy.name(), random.nextInt(5) == 0, number);

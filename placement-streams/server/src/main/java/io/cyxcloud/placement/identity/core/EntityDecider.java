@@ -78,7 +78,7 @@ public final class EntityDecider {
                 kind == EntityKind.USER
                         ? Optional.of("users must be created with CreateUser")
                         : validateName(entity.name(), kind.nameCharsMax())
-                                .or(() -> validateDocument(kind, create.document()))
+                                .or(() -> validateDocument(kind, create.document(), create.source()))
                                 .or(() -> validateDescription(create.description()));
         if (problem.isPresent()) {
             return invalid(problem.get());
@@ -102,7 +102,7 @@ public final class EntityDecider {
                         entity,
                         create.id(),
                         create.description(),
-                        create.document(),
+                        create.document(), create.source(),
                         create.atMs()));
     }
 
@@ -127,10 +127,10 @@ public final class EntityDecider {
 
     private static Decision<IdentityEvent, IdentityReply> replace(
             EntityRow row, ReplaceDocument replace) {
-        return validateDocument(row.entity().kind(), replace.document())
+        return validateDocument(row.entity().kind(), replace.document(), replace.source())
                 .map(EntityDecider::invalid)
                 .orElseGet(() ->
-                        changed(replace, row.withDocument(replace.document(), replace.atMs())));
+                        changed(replace, row.withDocument(replace.document(), replace.source(), replace.atMs())));
     }
 
     private static Decision<IdentityEvent, IdentityReply> update(
@@ -258,17 +258,17 @@ public final class EntityDecider {
                                 .formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
     }
 
-    private static Optional<String> validateDocument(EntityKind kind, String document) {
+    private static Optional<String> validateDocument(EntityKind kind, String document, String source) { int chars = document.length() + source.length();
         int charsMax = kind.documentCharsMax();
         if (charsMax == 0) {
-            return document.isEmpty()
+            return chars == 0
                     ? Optional.empty()
                     : Optional.of("a %s cannot have a document".formatted(kindName(kind)));
         }
-        return document.isBlank() || document.length() > charsMax
+        return document.isBlank() || chars > charsMax
                 ? Optional.of(
                         "the document of a %s must have 1 to %d characters, not %d"
-                                .formatted(kindName(kind), charsMax, document.length()))
+                                .formatted(kindName(kind), charsMax, chars))
                 : Optional.empty();
     }
 

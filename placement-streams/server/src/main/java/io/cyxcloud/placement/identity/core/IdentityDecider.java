@@ -25,6 +25,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.KeyLimits;
+import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.runtime.core.Decision;
@@ -161,7 +162,7 @@ public final class IdentityDecider {
                     "an encrypted secret must not exceed %d bytes"
                             .formatted(IdentityLimits.SECRET_BYTES_MAX));
         }
-        if (create.limits().policy().length() > IdentityLimits.KEY_POLICY_CHARS_MAX) {
+        if (create.limits().sizeChars() > IdentityLimits.KEY_POLICY_CHARS_MAX) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
                     "the policy of an access key must not exceed %d characters"
@@ -186,7 +187,7 @@ public final class IdentityDecider {
                     IdentityRejection.LIMIT_EXCEEDED,
                     "there are already " + state.count() + " access keys");
         }
-        if (state.keyPolicyChars() + create.limits().policy().length()
+        if (state.keyPolicyChars() + create.limits().sizeChars()
                 > IdentityLimits.KEY_POLICIES_CHARS_MAX) {
             return rejected(
                     IdentityRejection.LIMIT_EXCEEDED,
@@ -213,17 +214,19 @@ public final class IdentityDecider {
         if (user == null || key == null) {
             return noSuchKey(edit.accessKey());
         }
-        var limits =
+        KeyNotes old = key.limits().notes();
+KeyNotes notes = Objects.requireNonNullElse(edit.notes(), old.withSource(""));
+var limits =
                 new KeyLimits(
                         Objects.requireNonNullElse(edit.policy(), key.limits().policy()),
-                        Objects.requireNonNullElse(edit.expiresMs(), key.limits().expiresMs()));
+                        Objects.requireNonNullElse(edit.expiresMs(), key.limits().expiresMs()), edit.policy() == null ? notes.withSource(old.source()) : notes);
         if (edit.secret() == null && limits.equals(key.limits())) {
             return Decision.reply(new IdentityDone(user));
         }
         var deleted =
                 new AccessKeyDeleted(edit.commandId(), user.name(), key.accessKey(), edit.atMs());
         UserRow without = IdentityFold.apply(user, deleted).orElseThrow();
-        long otherChars = state.keyPolicyChars() - key.limits().policy().length();
+        long otherChars = state.keyPolicyChars() - key.limits().sizeChars();
         var created =
                 createKey(
                         new IdentityState(null, without, false, 0, false, otherChars),

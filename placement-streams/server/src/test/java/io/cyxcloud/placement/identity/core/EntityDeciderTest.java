@@ -7,6 +7,7 @@ import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand;
+import io.cyxcloud.events.identity.IdentityCommand.ChangeLabels;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
 import io.cyxcloud.events.identity.IdentityCommand.DeleteEntity;
 import io.cyxcloud.events.identity.IdentityCommand.ReplaceDocument;
@@ -25,6 +26,7 @@ import io.cyxcloud.events.identity.InlinePolicy;
 import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.runtime.core.Decision;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -131,10 +133,15 @@ class EntityDeciderTest {
         }
     }
 
-    @Test
+    @Test void tagsDoNotChangeTheStatus() { givenAlice();
+assertAccepted(new ChangeLabels(Given.command(6), ALICE, null, Map.of(), List.of(), 6, true));
+assertAccepted(new ChangeLabels(Given.command(7), ALICE, null, Map.of("a", "b"), List.of(), 7, null));
+assertThat(row).extracting(EntityRow::labels).isEqualTo(new EntityLabels("/", Map.of("a", "b"), true)); }
+
+@Test
     void replacingDocumentIncrementsVersion() {
         assertAccepted(create(READERS, "{}"));
-        assertAccepted(new ReplaceDocument(Given.command(6), READERS, "{ }", 600));
+        assertAccepted(new ReplaceDocument(Given.command(6), READERS, "{ }", 600, "source"));
         assertThat(row)
                 .isEqualTo(
                         new EntityRow(
@@ -148,12 +155,12 @@ class EntityDeciderTest {
                                 List.of(),
                                 List.of(),
                                 List.of(),
-                                EntityLabels.NONE,
-                                3_600));
+                                EntityLabels.NONE, 3_600, "source"));
+assertRejected(IdentityRejection.INVALID_INPUT, new ReplaceDocument(Given.command(7), READERS, "{}", 700, "x".repeat(EntityKind.POLICY.documentCharsMax())));
         givenAlice();
         assertRejected(
                 IdentityRejection.INVALID_INPUT,
-                new ReplaceDocument(Given.command(6), ALICE, "{}", 600));
+                new ReplaceDocument(Given.command(6), ALICE, "{}", 600, ""));
     }
 
     @Test

@@ -27,6 +27,7 @@ import io.cyxcloud.events.identity.IdentityReply;
 import io.cyxcloud.events.identity.IdentityReply.IdentityDone;
 import io.cyxcloud.events.identity.IdentityReply.IdentityRejected;
 import io.cyxcloud.events.identity.KeyLimits;
+import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.events.identity.UserRow;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Quota;
@@ -109,14 +110,14 @@ class IdentityDeciderTest {
                                 KEY,
                                 SECRET,
                                 AccessKeyStatus.INACTIVE,
-                                new KeyLimits("old", 900),
+                                new KeyLimits("old", 900, new KeyNotes("n", "d", "source")),
                                 200));
         var state =
                 new IdentityState(
                         null, user, true, 0, false, 3, (AccessKeyCreated) events.getLast());
         var id = Given.command(3);
         Function<String, EditAccessKey> edit =
-                policy -> new EditAccessKey(id, KEY, null, policy, null, 300);
+                policy -> new EditAccessKey(id, KEY, null, policy, null, 300, null);
 
         assertThat(IdentityDecider.decide(state, edit.apply("new")).events())
                 .containsExactly(
@@ -128,9 +129,9 @@ class IdentityDeciderTest {
                                 KEY,
                                 SECRET,
                                 AccessKeyStatus.INACTIVE,
-                                new KeyLimits("new", 900),
+                                new KeyLimits("new", 900, new KeyNotes("n", "d", "")),
                                 200));
-        assertThat(IdentityDecider.decide(state, edit.apply("old")).events()).isEmpty();
+        assertThat(IdentityDecider.decide(state, edit.apply(null)).events()).isEmpty();
         var tooLong = IdentityDecider.decide(state, edit.apply("x".repeat(50_000)));
         assertThat(tooLong.events()).isEmpty();
         assertRejected(tooLong.reply(), IdentityRejection.INVALID_INPUT);
