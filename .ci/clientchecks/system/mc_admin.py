@@ -5,7 +5,9 @@ import os
 import pathlib
 import subprocess
 import tempfile
+import urllib.error
 import urllib.parse
+import urllib.request
 
 from clientchecks.harness import COMMAND_SECONDS_MAX, check, require, require_equal
 
@@ -70,6 +72,7 @@ def an_init_script_can_be_repeated(root):
     entities = root("admin policy entities a --policy read-only")[0]["result"]
     require_equal(entities["policyMappings"][0]["users"], ["ann"])
     root.fails("admin policy rm a read-only", "PolicyInUse")
+    root.fails("admin policy create a half FILE", "would lose", {"Effect": "Allow", "Action": ["admin:EnableUser"]})
 
 
 def a_disabled_group_grants_nothing(root):
@@ -96,6 +99,7 @@ def service_accounts_keep_their_limits(root):
     root.fails(f"admin user add a ann-app {SECRET}", "is taken")
     before = root("admin user svcacct info a ann-app")
     require_equal((before[0]["name"], "expiration" in before[0]), ("app", True))
+    require_equal(before[0]["policy"]["Statement"][0]["Resource"], READ["Resource"])
     ann("admin accesskey edit a ann-app --secret-key secret-2")
     require_equal(root("admin user svcacct info a ann-app"), before)
     require_equal((app.reads(), app.writes(), root.as_key("ann-app").reads()), (True, False, False))
@@ -143,6 +147,13 @@ def quotas_information_and_other_calls(root):
     root.fails("admin config set a region name=x", "cyxcloud config")
     root.fails("admin kms key create a key", "cyxcloud keys")
     root("rb a/minio")
+    for path in ("v2/metrics/cluster", "metrics/v3/cluster/config"):
+        scrape = urllib.request.Request(f"{root.endpoint}/minio/{path}", headers={"Authorization": "Bearer x"})
+        try:
+            urllib.request.urlopen(scrape, timeout=COMMAND_SECONDS_MAX).close()
+            require(False, f"{path} is served")
+        except urllib.error.HTTPError as error:
+            require_equal((error.code, b":9600/metrics" in error.read()), (501, True))
 
 
 def removing_a_user_removes_its_keys(root):

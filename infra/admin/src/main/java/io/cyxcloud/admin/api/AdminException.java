@@ -14,7 +14,7 @@ import org.apache.kafka.common.KafkaException;
 public final class AdminException extends OperatorException {
     private static final long serialVersionUID = 1L;
 
-    private final int status;
+    private final int status; private boolean isDuplicate;
 
     /** Creates a rejection with an HTTP status. */
     public AdminException(int status, String message) {
@@ -42,7 +42,13 @@ public final class AdminException extends OperatorException {
         return new AdminException(409, message);
     }
 
-    public static AdminException unavailable(String message) {
+    /** Returns the conflict for something to create that already exists. */
+public static AdminException duplicate(String message) { AdminException conflict = conflict(message); conflict.isDuplicate = true; return conflict; }
+
+/** Returns whether {@link #duplicate} created this in the current process. */
+public boolean isDuplicate() { return isDuplicate; }
+
+public static AdminException unavailable(String message) {
         return new AdminException(503, message);
     }
 

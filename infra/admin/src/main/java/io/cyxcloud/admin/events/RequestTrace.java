@@ -10,7 +10,9 @@ import io.cyxcloud.events.disk.RoleReport;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.protocol.core.Operation;
+import io.cyxcloud.s3.request.MinioApi;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -59,10 +61,8 @@ final class RequestTrace implements EventFeed.Sink {
     }
 
     private static String operation(String given) {
-        if (given.matches("(iam|sts|minio):[A-Za-z-]+")) {
-            return given;
-        }
-        List<String> known = Stream.of(Operation.values()).map(Operation::text).sorted().toList();
+        Stream<String> names = given.startsWith("minio:") ? MinioApi.OPERATIONS.stream().map("minio:"::concat) : given.contains(":") ? IamApi.operations() : Stream.of(Operation.values()).map(Operation::text);
+List<String> known = names.sorted().toList();
         return known.stream()
                 .filter(name -> name.replace("_", "").equalsIgnoreCase(given.replace("_", "")))
                 .findFirst()

@@ -169,8 +169,7 @@ record AccessKeyRoutes(Identities identities) {
         if (accessKey.equals(
                 RootCredentials.read(identities.cluster().config().gateway().credentials())
                         .accessKey())) {
-            throw AdminException.conflict(
-                    "access key " + accessKey + " already exists: choose another name");
+            throw AdminException.duplicate("access key " + accessKey + " already exists: choose another name");
         }
         return new AccessKeyPair(accessKey, secret);
     }

@@ -2,6 +2,7 @@ package io.cyxcloud.admin.minio;
 
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Authentication;
 import io.cyxcloud.s3.auth.core.Credentials;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * fails between them, repeating it completes it. Blocking and thread-safe.
  */
 public final class MinioAdmin implements MinioApi {
-    private static final Logger LOG = LoggerFactory.getLogger(MinioAdmin.class);
+    
     private static final int BODY_BYTES_MAX = 64 << 10;
 
     /** Bounds the listings in memory, and the queue for a key derivation. */
@@ -45,6 +46,7 @@ public final class MinioAdmin implements MinioApi {
      */
     private static final String ALTERNATIVES =
             """
+            metrics = http://HOST:9600/metrics (see the settings metrics.host and metrics.port), or 'cyxcloud status'
             kms = 'cyxcloud keys'
             idp = the settings console.oidcIssuer and gateway.tokenIssuers
             replication|remote-target|bandwidth = 'cyxcloud replication'
@@ -57,7 +59,6 @@ public final class MinioAdmin implements MinioApi {
             pools|health/ = 'cyxcloud machine'
             trace = 'cyxcloud trace'
             log = 'cyxcloud events' and the server's log
-            metrics = 'cyxcloud status', or /metrics on the monitoring port
             token|account = 'cyxcloud user key'
             service|update = your service manager to stop, restart or upgrade 'cyxcloud server'
             inspect = 'cyxcloud object'
@@ -97,7 +98,7 @@ public final class MinioAdmin implements MinioApi {
                             : new byte[0];
             Caller caller = authenticate(head, content, peer, context.requestId());
             context.set(caller.credential());
-            context.setOperation("minio", head.path().substring(head.path().lastIndexOf('/') + 1));
+            context.setOperation("minio", operation(head));
             context.begin(limits);
             return run(handler, new MinioCall(caller, cluster, identities, content));
         } catch (RuntimeException e) {
@@ -128,8 +129,9 @@ public final class MinioAdmin implements MinioApi {
         }
         try {
             Reply reply = handler.handle(call);
-            if (call.changedIdentities()) {
-                awaitEffect();
+            // A repeated request changes nothing, but the first one may not be in effect yet.
+RequestHead head = call.caller.head();
+if (!head.method().equals("GET") && !head.path().endsWith("quota")) { awaitEffect(identities::awaitCurrent);
             }
             return reply;
         } finally {
@@ -137,16 +139,16 @@ public final class MinioAdmin implements MinioApi {
         }
     }
 
-    /** Scripts use a key in their next line. The change is durable even if the wait fails. */
-    private void awaitEffect() throws InterruptedException {
-        try {
-            identities.awaitCurrent();
-        } catch (RuntimeException e) {
-            LOG.warn("a change of identities has not reached this gateway yet: {}", e.getMessage());
+    /** Scripts use a key in their next line. */
+static void awaitEffect(BackgroundThread.Task wait) throws InterruptedException { try { wait.run(); } catch (RuntimeException e) {
+// After a 503, mc would repeat a removal, and report only that the user does not exist.
+throw new MinioException(409, "ChangeNotInEffect", "The change is stored, but may not be in effect yet (%s). See 'cyxcloud status'.".formatted(e.getMessage()));
         }
     }
 
-    private static Handler handler(RequestHead head) {
+    private static String operation(RequestHead head) { return head.path().substring(head.path().lastIndexOf('/') + 1); }
+
+private static Handler handler(RequestHead head) { if (!OPERATIONS.contains(operation(head))) { throw notImplemented(head); }
         return switch (head.method() + " " + head.path().replaceFirst("^/minio/admin/v[34]/", "")) {
             case "PUT add-user" -> MinioUsers::add;
             case "DELETE remove-user" -> MinioUsers::remove;

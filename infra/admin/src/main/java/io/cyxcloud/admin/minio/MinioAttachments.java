@@ -44,7 +44,7 @@ final class MinioAttachments {
                 attaches
                         ? apply(call, holder, names, List.of())
                         : apply(call, holder, List.of(), names);
-        if (changed.isEmpty()) {
+        if (changed.isEmpty()) { MinioAdmin.awaitEffect(call.identities::awaitCurrent);
             throw new MinioException(
                     400,
                     "XMinioAdminPolicyChangeAlreadyApplied",

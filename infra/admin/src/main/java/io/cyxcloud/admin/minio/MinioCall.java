@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.AdminService;
+import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One authenticated request, and the admin API as its sender may use it. Used by one thread. */
-final class MinioCall {
+final class MinioCall implements AdminClient {
     static final Reply OK = Reply.empty(200);
 
     final Caller caller;
@@ -33,7 +34,7 @@ final class MinioCall {
     private final AdminService service;
     private final byte[] body;
     private @Nullable PayloadCipher cipher;
-    private boolean changedIdentities;
+    
 
     MinioCall(Caller caller, AdminCluster cluster, IdentityFollower identities, byte[] body)
             throws IOException, InterruptedException {
@@ -45,7 +46,7 @@ final class MinioCall {
         var _ = cluster.shared(UserCredentials.class, identities::credentials);
     }
 
-    <Q extends Record, R> R call(Endpoint<Q, R> endpoint, Q request)
+    @Override public <Q extends Record, R> R call(Endpoint<Q, R> endpoint, Q request)
             throws IOException, InterruptedException {
         return service.call(caller, endpoint, () -> request);
     }
@@ -54,7 +55,7 @@ final class MinioCall {
     <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request)
             throws IOException, InterruptedException {
         var _ = call(endpoint, request);
-        changedIdentities = true;
+        
     }
 
     /** Creates an identity. Returns false if it exists, as when two scripts run at once. */
@@ -64,16 +65,14 @@ final class MinioCall {
             change(endpoint, request);
             return true;
         } catch (AdminException e) {
-            if (e.status() == 409 && String.valueOf(e.getMessage()).contains("already exists")) {
+            if (e.isDuplicate()) {
                 return false;
             }
             throw e;
         }
     }
 
-    boolean changedIdentities() {
-        return changedIdentities;
-    }
+    @Override public void close() {}
 
     /** Denies a caller who can use none of the endpoints, before any costly or partial work. */
     void requireAny(Endpoint<?, ?>... endpoints) {

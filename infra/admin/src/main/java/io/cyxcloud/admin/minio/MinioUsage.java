@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ final class MinioUsage {
         if (call.cluster.metadata().bucket(bucket).isEmpty()) {
             throw S3Error.NO_SUCH_BUCKET.failure();
         }
-        return MinioCall.json(quota(call.visible(usage(call, bucket), BucketApi.USAGE.action())));
+        return MinioCall.json(quota(call.visible(usage(call, Stream.of(bucket)).get(bucket), BucketApi.USAGE.action())));
     }
 
     private static ObjectNode quota(BucketApi.Usage usage) {
@@ -89,8 +90,9 @@ final class MinioUsage {
                                         .orElseThrow(S3Error.INVALID_ACCESS_KEY_ID::failure)
                                         .limits()));
         ArrayNode buckets = account.putArray("Buckets");
-        for (BucketRow row : buckets(call)) {
-            S3Permissions permissions = S3Permissions.of(call.cluster, call.caller, row);
+        List<BucketRow> rows = buckets(call);
+Map<String, BucketApi.Usage> sizes = AdminService.permits(call.caller, BucketApi.USAGE) ? usage(call, rows.stream().map(BucketRow::name)) : Map.of();
+for (BucketRow row : rows) { S3Permissions permissions = S3Permissions.of(call.cluster, call.caller, row);
             boolean reads = permissions.mayList("");
             boolean writes = permissions.allows(Action.PUT_OBJECT, "");
             if (reads || writes) {
@@ -99,10 +101,7 @@ final class MinioUsage {
                                 .put("name", row.name())
                                 .put("created", IsoTime.format(row.createdMs()));
                 bucket.putObject("access").put("read", reads).put("write", writes);
-                BucketApi.Usage usage =
-                        AdminService.permits(call.caller, BucketApi.USAGE)
-                                ? usage(call, row.name())
-                                : null;
+                BucketApi.Usage usage = sizes.get(row.name());
                 if (usage != null) {
                     bucket.put("size", usage.sizeBytes()).put("objects", usage.objects());
                 }
@@ -115,14 +114,10 @@ final class MinioUsage {
         call.requireAny(BucketApi.USAGE);
         ObjectNode data = MinioCall.object().put("lastUpdate", IsoTime.format(call.caller.nowMs()));
         ObjectNode buckets = data.putObject("bucketsUsageInfo");
-        for (BucketRow row : buckets(call)) {
-            BucketApi.Usage usage = usage(call, row.name());
-            if (usage != null) {
-                buckets.putObject(row.name())
+        for (BucketApi.Usage usage : usage(call, buckets(call).stream().map(BucketRow::name)).values()) { buckets.putObject(usage.name())
                         .put("size", usage.sizeBytes())
                         .put("objectsCount", usage.objects())
                         .put("versionsCount", usage.objects());
-            }
         }
         return MinioCall.json(
                 data.put("bucketsCount", buckets.size())
@@ -134,15 +129,11 @@ final class MinioUsage {
         return items.valueStream().mapToLong(item -> item.path(field).asLong()).sum();
     }
 
-    /** Returns null if the caller may not see the usage. */
-    private static BucketApi.@Nullable Usage usage(MinioCall call, String bucket)
-            throws IOException, InterruptedException {
-        return call
-                .call(BucketApi.USAGE, new BucketApi.UsageRequest(List.of(bucket)))
-                .buckets()
-                .stream()
-                .findFirst()
-                .orElse(null);
+    /** Returns the usage by name, for the buckets of which the caller may see it. */
+private static Map<String, BucketApi.Usage> usage(MinioCall call, Stream<String> buckets) throws IOException, InterruptedException {
+Map<String, BucketApi.Usage> all = new TreeMap<>();
+for (List<String> names : buckets.gather(Gatherers.windowFixed(BucketApi.NAMES_MAX)).toList()) { call.call(BucketApi.USAGE, new BucketApi.UsageRequest(names)).buckets().forEach(usage -> all.put(usage.name(), usage)); }
+return all;
     }
 
     /** Returns the buckets of the caller's account, whether or not it may use them. */

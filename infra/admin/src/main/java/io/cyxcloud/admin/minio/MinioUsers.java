@@ -154,14 +154,7 @@ final class MinioUsers {
 
     static Optional<UserApi.User> find(MinioCall call, String name)
             throws IOException, InterruptedException {
-        try {
-            return Optional.of(call.call(UserApi.GET, new UserApi.Name(name)));
-        } catch (AdminException e) {
-            if (e.status() == 404) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return Optional.ofNullable(UserApi.find(call, name));
     }
 
     /** Root is no user, although one with its name holds its service accounts. */

@@ -43,6 +43,9 @@ class StoredDocumentsTest {
                 READ + ",'Condition':{'StringEqual':{'aws:Referer':'x'}}",
                 READ + ",'Condition':{'StringEquals':{'aws:principaltype':'User'}}",
                 READ + ",'Condition':{'StringEquals':{'jwt:groups':'x'}}",
+READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
+"'Effect':'Allow','Action':'s3:GetObjectVersionAttributes','Resource':'*'",
+"'Effect':'Allow','Action':'admin:DisableUser'",
                 "'Effect':'Allow','Action':'s3:GetObject'",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':[]",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':'arn:aws:s3:::b/${jwt:sub}'",
@@ -65,6 +68,11 @@ class StoredDocumentsTest {
                 READ + ",'Condition':{'IpAddress':{'aws:SourceIp':['10.0.0.0/8']}}",
                 "'Effect':'Allow','Action':'*','Resource':'*'",
                 "'Effect':'Allow','Action':'admin:Prometheus'",
+"'Effect':'Allow','Action':['admin:DisableUser','admin:EnableUser']",
+"'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::app-*'",
+"'Effect':'Allow','Action':['s3:Get*','s3:List*'],'Resource':'*'",
+"'Effect':'Deny','Action':['s3:GetObject','s3:ListBucket'],'Resource':'*'",
+"'Effect':'Deny','Action':'s3:PutObject','Resource':'*','Condition':{'Null':{'s3:x-amz-server-side-encryption':'true'}}",
                 "'Effect':'Allow','Action':'s3:ListBucket','Resource':'arn:aws:s3:::b','Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}"
             })
     void showsAPolicyAsItWasSent(String statement) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Serves the IAM and STS query APIs: signed form requests with XML responses. Blocking and
@@ -105,7 +106,10 @@ public final class IamApi implements AccountService {
         }
     }
 
-    @Override
+    /** Returns the operations as the access log names them, such as {@code iam:GetUser}. */
+public static Stream<String> operations() { return Stream.concat(Stream.of("sts:" + WebIdentitySessions.ACTION), SERVICES.values().stream().flatMap(api -> api.operations().names().stream().map((api.name() + ":")::concat))); }
+
+@Override
     public MinioApi minio() {
         return directory.minio();
     }
@@ -166,7 +170,7 @@ public final class IamApi implements AccountService {
     private static String document(
             IamForm form, Service service, RequestContext context, Consumer<XmlWriter> result) {
         String action = form.required("Action");
-        if (service.operations().has(action) || action.equals(WebIdentitySessions.ACTION)) {
+        if (service.operations().names().contains(action) || action.equals(WebIdentitySessions.ACTION)) {
             context.setOperation(service.name(), action);
         }
         XmlWriter out = XmlWriter.document(action + "Response", service.namespace());

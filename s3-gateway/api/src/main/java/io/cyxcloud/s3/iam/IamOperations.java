@@ -74,7 +74,5 @@ final class IamOperations {
         operation.handler().handle(call, result);
     }
 
-    boolean has(String action) {
-        return operations.containsKey(action);
-    }
+    Set<String> names() { return operations.keySet(); }
 }

@@ -44,6 +44,9 @@ final class MinioStatement {
     private final MinioResources resources;
     private final List<MinioCondition> conditions;
 
+/** The losses so far by which the statement refuses what both its text and MinIO allow. */
+final List<String> refusals = new ArrayList<>();
+
     /**
      * Reads a statement.
      *
@@ -192,8 +195,7 @@ final class MinioStatement {
         for (MinioOperation operation : MinioOperation.ALL) {
             List<MinioCondition> affected = affected(operation, action);
             for (MinioCondition condition : affected) {
-                onLoss.accept(
-                        operation.name(),
+                lose(!operation.seesNothing(), operation.name(),
                         "its condition on %s sees another value in MinIO, so the stricter result applies"
                                 .formatted(condition.key()));
             }
@@ -257,7 +259,7 @@ final class MinioStatement {
             }
         }
         for (String key : unknownKeys) {
-            onLoss.accept(actionHere, "its condition on " + key + " has no equivalent here");
+            lose(true, actionHere, "its condition on " + key + " has no equivalent here");
         }
         return allow && !unknownKeys.isEmpty() ? null : result;
     }
@@ -275,7 +277,7 @@ final class MinioStatement {
         String name = action.policyName();
         if (covers(action)) {
             for (String resource : resources.unresolved()) {
-                onLoss.accept(name, "a variable in " + resource + " has no value here");
+                lose(true, name, "a variable in " + resource + " has no value here");
             }
             if (MinioActions.isCheckedOnBucket(action) && !resources.hasExactContents()) {
                 onLoss.accept(name, "MinIO checks it on the bucket, whose pattern has a wildcard");
@@ -283,9 +285,9 @@ final class MinioStatement {
         }
         String reason = resources.reaches(action) ? difference(action) : null;
         if (reason != null) {
-            onLoss.accept(name, reason);
-        }
-    }
+            lose(allow, name, reason); } }
+
+private void lose(boolean refuses, String action, String reason) { onLoss.accept(action, reason); if (refuses) { refusals.add(action + ": " + reason); } }
 
     /** Returns why no statement here can treat an action as MinIO does, or null if one can. */
     private @Nullable String difference(Action action) {
@@ -351,9 +353,9 @@ final class MinioStatement {
 
     /** Returns the Allow for the admin actions that the statement names. */
     List<ObjectNode> adminGrants() {
-        return allow && actions.namesAdministration()
-                ? withoutResource(MinioAdminActions.allowed(actions))
-                : List.of();
+        if (!allow || !actions.namesAdministration()) { return List.of(); }
+refusals.addAll(MinioAdminActions.withoutEffect(actions));
+return withoutResource(MinioAdminActions.allowed(actions));
     }
 
     private List<ObjectNode> withoutResource(Set<String> names) {

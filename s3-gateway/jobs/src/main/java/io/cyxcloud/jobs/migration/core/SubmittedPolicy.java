@@ -14,8 +14,7 @@ public final class SubmittedPolicy {
     /**
      * Returns the translation, including the admin actions.
      *
-     * @throws IllegalArgumentException if the policy is invalid, or a condition or variable cannot
-     *     be kept
+     * @throws IllegalArgumentException if the policy is invalid, or would refuse what both its text and MinIO allow
      * @throws io.cyxcloud.s3.protocol.core.S3Exception MalformedPolicy
      */
     public static MinioPolicy translate(JsonNode policy, MinioCaller caller) {
@@ -32,18 +31,12 @@ public final class SubmittedPolicy {
         given.forEach(SubmittedPolicy::validate);
         MinioPolicy s3 = MinioPolicy.translate(policy, caller);
         List<ObjectNode> statements = new ArrayList<>(s3.statements());
-        List<String> losses = new ArrayList<>(s3.losses());
-        losses.removeIf(loss -> loss.matches("loses (admin|kms|sts):.*only S3 actions.*"));
-        BiConsumer<String, String> onLoss =
-                (action, why) -> losses.add("loses " + action + ": " + why);
-        given.forEach(
-                one -> statements.addAll(new MinioStatement(one, caller, onLoss).adminGrants()));
-        for (String loss : losses) {
-            require(
-                    !loss.matches("(?s).* has no (equivalent|value) here"),
-                    "change the policy, because it " + loss);
-        }
-        return new MinioPolicy(List.copyOf(statements), List.copyOf(losses));
+        for (JsonNode one : given) {
+var statement = new MinioStatement(one, caller, (_, _) -> {});
+var _ = statement.translate();
+statements.addAll(statement.adminGrants());
+if (!statement.refusals.isEmpty()) { throw new IllegalArgumentException("the policy would lose %s. Change it, or write one with AWS's meaning for 'cyxcloud user policy'".formatted(statement.refusals.getFirst())); } }
+return new MinioPolicy(List.copyOf(statements), s3.losses());
     }
 
     /** The translation skips what it does not know, so a misspelling could drop a restriction. */
