@@ -24,7 +24,7 @@ public final class KeySet {
     /** At this limit the file is 2 MB and takes about 20 ms to read. */
     public static final int VERSIONS_MAX = 10_000;
 
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./:+=@-]{0,255}");
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./:+=@-]{0,255}");
 
     /**
      * One version of a key.

@@ -2,6 +2,7 @@ package io.cyxcloud.admin.setup;
 
 import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.admin.notification.NotificationApi;
+import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.s3.notification.TargetAddress;
 import java.io.IOException;
 import java.util.List;
@@ -12,13 +13,14 @@ import java.util.TreeMap;
  * What the buckets of a setup refer to: notification targets and encryption keys.
  *
  * @param usedTargets the location of a use, by the name of a target that is not declared
- * @param usedKeys the location of a use, by the name of a key
+ * @param usedKeys the location of a declaration or use, by the name of a key
+ * @param keys the names of the declared keys
  */
 record DeclaredResources(
         List<NotificationApi.PutTarget> targets,
         Map<String, String> usedTargets,
-        Map<String, String> usedKeys) {
-    static final DeclaredResources NONE = new DeclaredResources(List.of(), Map.of(), Map.of());
+        Map<String, String> usedKeys, List<String> keys) {
+    static final DeclaredResources NONE = new DeclaredResources(List.of(), Map.of(), Map.of(), List.of());
 
     static DeclaredResources read(SetupNode root) {
         Map<String, String> usedTargets = new TreeMap<>();
@@ -31,10 +33,12 @@ record DeclaredResources(
                 usedTargets.put(rule.at("target").text(), rule.location());
             }
         }
-        List<SetupNode> targets = root.at("targets").entries();
+        SetupNode keys = root.at("encryptionKeys");
+for (SetupNode key : keys.items()) { key.require(KeySet.NAME.matcher(key.text()).matches(), "expected a name of at most 256 letters, digits and _./:+=@-"); usedKeys.put(key.text(), key.location()); }
+List<SetupNode> targets = root.at("targets").entries();
         targets.forEach(target -> usedTargets.remove(target.name()));
         return new DeclaredResources(
-                targets.stream().map(DeclaredResources::target).toList(), usedTargets, usedKeys);
+                targets.stream().map(DeclaredResources::target).toList(), usedTargets, usedKeys, keys.texts());
     }
 
     private static NotificationApi.PutTarget target(SetupNode node) {
@@ -69,11 +73,11 @@ record DeclaredResources(
         }
         // S3 accepts an unknown key as a default, and then rejects every upload.
         for (var use : usedKeys.entrySet()) {
-            plan.require(
-                    plan.list(KeyApi.LIST).keys().stream()
-                            .anyMatch(key -> key.name().equals(use.getKey())),
-                    use.getValue(),
-                    "there is no such key; run 'cyxcloud keys create " + use.getKey() + "'");
+            String name = use.getKey();
+KeyApi.Keys stored = plan.list(KeyApi.LIST);
+if (stored.keys().stream().noneMatch(key -> key.name().equals(name))) {
+plan.require(keys.contains(name) && stored.replicated(), use.getValue(), "there is no such key; run 'cyxcloud keys create %s'%s".formatted(name, stored.replicated() ? ", or add it to encryptionKeys" : ", and give every role the new key file"));
+plan.add("create encryption key " + name + " (back up the keys again)", KeyApi.CREATE, new KeyApi.KeyName(name, false)); }
         }
     }
 }

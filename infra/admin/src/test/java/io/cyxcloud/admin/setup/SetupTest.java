@@ -41,6 +41,7 @@ class SetupTest {
                     buckets: {abc: {policy: ""}}                             | abc.policy
                     policies: {p: {Statement: [{Effect: Maybe}]}}            | policies.p
                     policies: {read-only: {}}                                | built-in
+                    encryptionKeys: [a b]                                    | expected a name
                     users: {a b: {}}                                         | expected a name
                     targets: {t: {address: "ftp://hidden"}}                  | expected http
                     targets: {t: {address: ""}}                              | is empty
