@@ -153,7 +153,7 @@ def quotas_information_and_other_calls(root):
             urllib.request.urlopen(scrape, timeout=COMMAND_SECONDS_MAX).close()
             require(False, f"{path} is served")
         except urllib.error.HTTPError as error:
-            require_equal((error.code, b":9600/metrics" in error.read()), (501, True))
+            require_equal((error.code, b"/metrics on the monitoring port" in error.read()), (501, True))
 
 
 def removing_a_user_removes_its_keys(root):

@@ -20,8 +20,6 @@ public record EntityLabels(String path, Map<String, String> tags, boolean disabl
     public static final EntityLabels NONE = new EntityLabels("/", Map.of(), false);
     public static final int TAGS_MAX = 50;
 
-    
-
     private static final Pattern PATH = Pattern.compile("/|/[!-~]{1,510}/");
     private static final Pattern KEY =
             Pattern.compile("(?!(?i)aws:)[\\p{L}\\p{Z}\\p{N}_.:/=+@-]{1,128}");
@@ -40,8 +38,6 @@ public record EntityLabels(String path, Map<String, String> tags, boolean disabl
                 .orElse(null);
     }
 
-    
-
     /** Returns a copy with the command's changes. A key replaces or removes one in any case. */
     public EntityLabels with(IdentityCommand.ChangeLabels change) {
         Map<String, String> changed = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -50,7 +46,10 @@ public record EntityLabels(String path, Map<String, String> tags, boolean disabl
         change.set().keySet().forEach(changed::remove);
         Map<String, String> all = new HashMap<>(changed);
         all.putAll(change.set());
-        return new EntityLabels(Objects.requireNonNullElse(change.path(), path), all, Objects.requireNonNullElse(change.disabled(), disabled));
+        return new EntityLabels(
+                Objects.requireNonNullElse(change.path(), path),
+                all,
+                Objects.requireNonNullElse(change.disabled(), disabled));
     }
 
     /** Returns the IAM rule that the path or a tag breaks, if any. Does not count the tags. */

@@ -15,7 +15,8 @@ import java.util.Objects;
  * @param attached names of the attached managed policies, sorted
  * @param groups names of the user's groups, sorted
  * @param sessionSecondsMax the longest session of a role
- * @param source the MinIO policy that the document was translated from, only for display; empty for none
+ * @param source the MinIO policy that the document was translated from, only for display; empty for
+ *     none
  */
 public record EntityRow(
         Entity entity,
@@ -29,7 +30,8 @@ public record EntityRow(
         List<String> attached,
         List<String> groups,
         EntityLabels labels,
-        int sessionSecondsMax, String source) {
+        int sessionSecondsMax,
+        String source) {
     public EntityRow {
         inline = List.copyOf(inline);
         attached = List.copyOf(attached);
@@ -38,9 +40,17 @@ public record EntityRow(
 
     /** Creates a row without policies or groups. */
     public static EntityRow of(
-            Entity entity, String id, String description, String document, long createdMs) { return of(entity, id, description, document, "", createdMs); }
+            Entity entity, String id, String description, String document, long createdMs) {
+        return of(entity, id, description, document, "", createdMs);
+    }
 
-public static EntityRow of(Entity entity, String id, String description, String document, String source, long createdMs) {
+    public static EntityRow of(
+            Entity entity,
+            String id,
+            String description,
+            String document,
+            String source,
+            long createdMs) {
         return new EntityRow(
                 entity,
                 id,
@@ -53,7 +63,8 @@ public static EntityRow of(Entity entity, String id, String description, String 
                 List.of(),
                 List.of(),
                 EntityLabels.NONE,
-                IdentityLimits.ROLE_SECONDS_DEFAULT, source);
+                IdentityLimits.ROLE_SECONDS_DEFAULT,
+                source);
     }
 
     /** Returns a copy with a new document and the next version number. */
@@ -69,7 +80,9 @@ public static EntityRow of(Entity entity, String id, String description, String 
                 inline,
                 attached,
                 groups,
-                labels, sessionSecondsMax, otherSource);
+                labels,
+                sessionSecondsMax,
+                otherSource);
     }
 
     public EntityRow withInline(List<InlinePolicy> policies) {
@@ -96,7 +109,9 @@ public static EntityRow of(Entity entity, String id, String description, String 
                 inline,
                 attached,
                 groups,
-                other, sessionSecondsMax, source);
+                other,
+                sessionSecondsMax,
+                source);
     }
 
     /** Returns a copy with the command's changes. */
@@ -113,7 +128,8 @@ public static EntityRow of(Entity entity, String id, String description, String 
                 attached,
                 groups,
                 labels,
-                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax(), source);
+                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax(),
+                source);
     }
 
     public boolean hasNoPoliciesOrGroups() {
@@ -133,6 +149,8 @@ public static EntityRow of(Entity entity, String id, String description, String 
                 policies,
                 managed,
                 memberships,
-                labels, sessionSecondsMax, source);
+                labels,
+                sessionSecondsMax,
+                source);
     }
 }

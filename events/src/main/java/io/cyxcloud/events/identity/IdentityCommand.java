@@ -94,7 +94,8 @@ public sealed interface IdentityCommand {
 
     /**
      * Replaces an access key in one step. A null part keeps its value, as do the status and the
-     * creation time. See {@link KeyLimits} for the policy and the expiry. The source in the notes changes with the policy, and only then.
+     * creation time. See {@link KeyLimits} for the policy and the expiry. The source in the notes
+     * changes with the policy, and only then.
      */
     record EditAccessKey(
             CommandId commandId,
@@ -102,7 +103,8 @@ public sealed interface IdentityCommand {
             @Nullable EncryptedSecret secret,
             @Nullable String policy,
             @Nullable Long expiresMs,
-            long atMs, @Nullable KeyNotes notes)
+            long atMs,
+            @Nullable KeyNotes notes)
             implements ForUser {
         @Override
         public String subject() {
@@ -148,14 +150,29 @@ public sealed interface IdentityCommand {
             CommandId commandId,
             Entity entity,
             String id,
-            String description, String document, long atMs, String source) implements ForEntity {
-public CreateEntity(CommandId commandId, Entity entity, String id, String description, String document, long atMs) { this(commandId, entity, id, description, document, atMs, ""); } }
+            String description,
+            String document,
+            long atMs,
+            String source)
+            implements ForEntity {
+        public CreateEntity(
+                CommandId commandId,
+                Entity entity,
+                String id,
+                String description,
+                String document,
+                long atMs) {
+            this(commandId, entity, id, description, document, atMs, "");
+        }
+    }
 
     /** Deletes a group, role or managed policy that nothing depends on. */
     record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 
     /** Replaces the document of a managed policy or the trust policy of a role. */
-    record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs, String source) implements ForEntity {}
+    record ReplaceDocument(
+            CommandId commandId, Entity entity, String document, long atMs, String source)
+            implements ForEntity {}
 
     /**
      * Sets or removes an inline policy of a user, group or role.
@@ -185,7 +202,8 @@ public CreateEntity(CommandId commandId, Entity entity, String id, String descri
             @Nullable String path,
             Map<String, String> set,
             List<String> remove,
-            long atMs, @Nullable Boolean disabled)
+            long atMs,
+            @Nullable Boolean disabled)
             implements ForEntity {
         public ChangeLabels {
             set = Map.copyOf(set);

@@ -9,8 +9,15 @@ package io.cyxcloud.events.identity;
 public record KeyLimits(String policy, long expiresMs, KeyNotes notes) {
     public static final KeyLimits NONE = new KeyLimits("", 0);
 
-public KeyLimits(String policy, long expiresMs) { this(policy, expiresMs, KeyNotes.NONE); }
+    public KeyLimits(String policy, long expiresMs) {
+        this(policy, expiresMs, KeyNotes.NONE);
+    }
 
-/** Returns the length of all texts, to which the limits on keys' policies apply. */
-public int sizeChars() { return policy.length() + notes.name().length() + notes.description().length() + notes.source().length(); }
+    /** Returns the length of all texts, to which the limits on keys' policies apply. */
+    public int sizeChars() {
+        return policy.length()
+                + notes.name().length()
+                + notes.description().length()
+                + notes.source().length();
+    }
 }

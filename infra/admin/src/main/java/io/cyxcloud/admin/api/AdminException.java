@@ -14,7 +14,8 @@ import org.apache.kafka.common.KafkaException;
 public final class AdminException extends OperatorException {
     private static final long serialVersionUID = 1L;
 
-    private final int status; private boolean isDuplicate;
+    private final int status;
+    private boolean isDuplicate;
 
     /** Creates a rejection with an HTTP status. */
     public AdminException(int status, String message) {
@@ -43,12 +44,18 @@ public final class AdminException extends OperatorException {
     }
 
     /** Returns the conflict for something to create that already exists. */
-public static AdminException duplicate(String message) { AdminException conflict = conflict(message); conflict.isDuplicate = true; return conflict; }
+    public static AdminException duplicate(String message) {
+        AdminException conflict = conflict(message);
+        conflict.isDuplicate = true;
+        return conflict;
+    }
 
-/** Returns whether {@link #duplicate} created this in the current process. */
-public boolean isDuplicate() { return isDuplicate; }
+    /** Returns whether {@link #duplicate} created this in the current process. */
+    public boolean isDuplicate() {
+        return isDuplicate;
+    }
 
-public static AdminException unavailable(String message) {
+    public static AdminException unavailable(String message) {
         return new AdminException(503, message);
     }
 

@@ -61,8 +61,13 @@ final class RequestTrace implements EventFeed.Sink {
     }
 
     private static String operation(String given) {
-        Stream<String> names = given.startsWith("minio:") ? MinioApi.OPERATIONS.stream().map("minio:"::concat) : given.contains(":") ? IamApi.operations() : Stream.of(Operation.values()).map(Operation::text);
-List<String> known = names.sorted().toList();
+        Stream<String> names =
+                given.startsWith("minio:")
+                        ? MinioApi.OPERATIONS.stream().map("minio:"::concat)
+                        : given.contains(":")
+                                ? IamApi.operations()
+                                : Stream.of(Operation.values()).map(Operation::text);
+        List<String> known = names.sorted().toList();
         return known.stream()
                 .filter(name -> name.replace("_", "").equalsIgnoreCase(given.replace("_", "")))
                 .findFirst()

@@ -169,19 +169,25 @@ record AccessKeyRoutes(Identities identities) {
         if (accessKey.equals(
                 RootCredentials.read(identities.cluster().config().gateway().credentials())
                         .accessKey())) {
-            throw AdminException.duplicate("access key " + accessKey + " already exists: choose another name");
+            throw AdminException.duplicate(
+                    "access key " + accessKey + " already exists: choose another name");
         }
         return new AccessKeyPair(accessKey, secret);
     }
 
-    private static KeyLimits limits(@Nullable String policy, @Nullable Long expiresMs, @Nullable KeyNotes notes, long nowMs) {
+    private static KeyLimits limits(
+            @Nullable String policy,
+            @Nullable Long expiresMs,
+            @Nullable KeyNotes notes,
+            long nowMs) {
         if (expiresMs != null && (expiresMs <= nowMs || expiresMs > EXPIRES_MS_MAX)) {
             throw AdminException.invalid(
                     "the expiry must be in the future, and before the year 10000");
         }
         return new KeyLimits(
                 policy == null ? "" : IdentityPolicies.check(policy),
-                expiresMs == null ? 0 : expiresMs, Objects.requireNonNullElse(notes, KeyNotes.NONE));
+                expiresMs == null ? 0 : expiresMs,
+                Objects.requireNonNullElse(notes, KeyNotes.NONE));
     }
 
     private UserApi.CreatedKey create(Caller caller, UserApi.NewKey key) throws IOException {
@@ -205,7 +211,8 @@ record AccessKeyRoutes(Identities identities) {
         KeyLimits limits =
                 limits(
                         "".equals(key.policy()) ? null : key.policy(),
-                        Objects.equals(key.expiresMs(), 0L) ? null : key.expiresMs(), key.notes(),
+                        Objects.equals(key.expiresMs(), 0L) ? null : key.expiresMs(),
+                        key.notes(),
                         caller.nowMs());
         String policy = key.policy() == null ? null : limits.policy();
         EncryptedSecret secret =
@@ -214,7 +221,13 @@ record AccessKeyRoutes(Identities identities) {
                         : identities.registry().encryptSecret(pair(key.accessKey(), key.secret()));
         return identities.change(id ->
                 new EditAccessKey(
-                        id, key.accessKey(), secret, policy, key.expiresMs(), caller.nowMs(), key.notes()));
+                        id,
+                        key.accessKey(),
+                        secret,
+                        policy,
+                        key.expiresMs(),
+                        caller.nowMs(),
+                        key.notes()));
     }
 
     /** Reads the log, because a user's row is too small for the policies of all its keys. */

@@ -119,7 +119,8 @@ record Identities(AdminCluster cluster) {
     static AdminException explain(IdentityReply.IdentityRejected rejected) {
         String detail = rejected.detail();
         return switch (rejected.reason()) {
-            case ENTITY_ALREADY_EXISTS -> AdminException.duplicate(
+            case ENTITY_ALREADY_EXISTS ->
+                    AdminException.duplicate(
                             detail + ": choose another name, or use the existing one");
             case NO_SUCH_ENTITY ->
                     AdminException.notFound(

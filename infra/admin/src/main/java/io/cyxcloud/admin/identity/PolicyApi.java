@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** The endpoints for managed, built-in and inline policies. */
 public final class PolicyApi {
     /**
-     * A managed or built-in policy. {@code source} is the MinIO policy that it was translated from, or empty. It and {@code document} are null unless the caller may perform
+     * A managed or built-in policy. {@code source} is the MinIO policy that it was translated from,
+     * or empty. It and {@code document} are null unless the caller may perform
      * iam:GetPolicyVersion.
      */
     public record Policy(
@@ -18,11 +19,13 @@ public final class PolicyApi {
             String description,
             boolean builtIn,
             int attachmentCount,
-            @Nullable String document, @Nullable String source) {}
+            @Nullable String document,
+            @Nullable String source) {}
 
     public record PolicyList(List<Policy> policies) {}
 
-    public record NewPolicy(String name, @Nullable String description, String document, @Nullable String source) {}
+    public record NewPolicy(
+            String name, @Nullable String description, String document, @Nullable String source) {}
 
     public record PolicyChange(String name, String document, @Nullable String source) {}
 

@@ -52,7 +52,9 @@ record PolicyRoutes(Identities identities) {
                                                                         policy.description(), ""),
                                                                 IdentityPolicies.check(
                                                                         policy.document()),
-                                                                caller.nowMs(), Objects.toString(policy.source(), "")))),
+                                                                caller.nowMs(),
+                                                                Objects.toString(
+                                                                        policy.source(), "")))),
                                 new Route<>(
                                         PolicyApi.UPDATE,
                                         policy -> identities.arn(Entity.policy(policy.name())),
@@ -63,7 +65,9 @@ record PolicyRoutes(Identities identities) {
                                                                 Entity.policy(policy.name()),
                                                                 IdentityPolicies.check(
                                                                         policy.document()),
-                                                                caller.nowMs(), Objects.toString(policy.source(), "")))),
+                                                                caller.nowMs(),
+                                                                Objects.toString(
+                                                                        policy.source(), "")))),
                                 new Route<>(
                                         PolicyApi.DELETE,
                                         policy -> identities.arn(Entity.policy(policy.name())),
@@ -147,17 +151,17 @@ record PolicyRoutes(Identities identities) {
         return new PolicyApi.PolicyList(
                 BuiltInPolicies.addTo(identities.registry().entities(EntityKind.POLICY), holders)
                         .stream()
-                        .map(row ->
-                                new PolicyApi.Policy(
-                                        row.entity().name(),
-                                        row.description(),
-                                        BuiltInPolicies.isBuiltIn(row),
-                                        counts.getOrDefault(row.entity().name(), 0),
-                                        caller.isAllowed(
-                                                        "iam:GetPolicyVersion",
-                                                        Identities.arnOf(row))
-                                                ? row.document()
-                                                : null))
+                        .map(row -> {
+                            boolean reads =
+                                    caller.isAllowed("iam:GetPolicyVersion", Identities.arnOf(row));
+                            return new PolicyApi.Policy(
+                                    row.entity().name(),
+                                    row.description(),
+                                    BuiltInPolicies.isBuiltIn(row),
+                                    counts.getOrDefault(row.entity().name(), 0),
+                                    reads ? row.document() : null,
+                                    reads ? row.source() : null);
+                        })
                         .toList());
     }
 

@@ -91,8 +91,17 @@ public final class UserApi {
             @Secret @Nullable String secret,
             @Nullable String policy,
             @Nullable Long expiresMs,
-            @Nullable AccessKeyStatus status, @Nullable KeyNotes notes) {
-public NewKey(String name, @Nullable String accessKey, @Nullable String secret, @Nullable String policy, @Nullable Long expiresMs, @Nullable AccessKeyStatus status) { this(name, accessKey, secret, policy, expiresMs, status, null); }
+            @Nullable AccessKeyStatus status,
+            @Nullable KeyNotes notes) {
+        public NewKey(
+                String name,
+                @Nullable String accessKey,
+                @Nullable String secret,
+                @Nullable String policy,
+                @Nullable Long expiresMs,
+                @Nullable AccessKeyStatus status) {
+            this(name, accessKey, secret, policy, expiresMs, status, null);
+        }
 
         @Override
         public String toString() {
@@ -113,7 +122,8 @@ public NewKey(String name, @Nullable String accessKey, @Nullable String secret, 
             String accessKey,
             @Secret @Nullable String secret,
             @Nullable String policy,
-            @Nullable Long expiresMs, @Nullable KeyNotes notes) {
+            @Nullable Long expiresMs,
+            @Nullable KeyNotes notes) {
         @Override
         public String toString() {
             return "edit of " + accessKey;

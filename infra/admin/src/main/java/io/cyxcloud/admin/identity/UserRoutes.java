@@ -7,7 +7,6 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
-import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.identity.EntityRow;
 import io.cyxcloud.events.identity.IdentityCommand.ChangeLabels;
 import io.cyxcloud.events.identity.IdentityCommand.CreateEntity;
@@ -199,10 +198,16 @@ record UserRoutes(Identities identities) {
                 endpoint,
                 change -> identities.arn(new Entity(kind, change.name())),
                 (caller, change) -> {
-                    
                     Entity entity = new Entity(kind, change.name());
                     return identities.change(id ->
-                            new ChangeLabels(id, entity, null, Map.of(), List.of(), caller.nowMs(), change.disabled()));
+                            new ChangeLabels(
+                                    id,
+                                    entity,
+                                    null,
+                                    Map.of(),
+                                    List.of(),
+                                    caller.nowMs(),
+                                    change.disabled()));
                 });
     }
 }

@@ -24,8 +24,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves MinIO's admin protocol on the S3 port. Every change is a call of the admin API by the
@@ -33,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * fails between them, repeating it completes it. Blocking and thread-safe.
  */
 public final class MinioAdmin implements MinioApi {
-    
+
     private static final int BODY_BYTES_MAX = 64 << 10;
 
     /** Bounds the listings in memory, and the queue for a key derivation. */
@@ -46,7 +44,7 @@ public final class MinioAdmin implements MinioApi {
      */
     private static final String ALTERNATIVES =
             """
-            metrics = http://HOST:9600/metrics (see the settings metrics.host and metrics.port), or 'cyxcloud status'
+            metrics = /metrics on the monitoring port (metrics.port; 9600 for a server), or 'cyxcloud status'
             kms = 'cyxcloud keys'
             idp = the settings console.oidcIssuer and gateway.tokenIssuers
             replication|remote-target|bandwidth = 'cyxcloud replication'
@@ -130,8 +128,9 @@ public final class MinioAdmin implements MinioApi {
         try {
             Reply reply = handler.handle(call);
             // A repeated request changes nothing, but the first one may not be in effect yet.
-RequestHead head = call.caller.head();
-if (!head.method().equals("GET") && !head.path().endsWith("quota")) { awaitEffect(identities::awaitCurrent);
+            RequestHead head = call.caller.head();
+            if (!head.method().equals("GET") && !head.path().endsWith("quota")) {
+                awaitEffect(identities::awaitCurrent);
             }
             return reply;
         } finally {
@@ -140,15 +139,27 @@ if (!head.method().equals("GET") && !head.path().endsWith("quota")) { awaitEffec
     }
 
     /** Scripts use a key in their next line. */
-static void awaitEffect(BackgroundThread.Task wait) throws InterruptedException { try { wait.run(); } catch (RuntimeException e) {
-// After a 503, mc would repeat a removal, and report only that the user does not exist.
-throw new MinioException(409, "ChangeNotInEffect", "The change is stored, but may not be in effect yet (%s). See 'cyxcloud status'.".formatted(e.getMessage()));
+    static void awaitEffect(BackgroundThread.Task wait) throws InterruptedException {
+        try {
+            wait.run();
+        } catch (RuntimeException e) {
+            // After a 503, mc would repeat a removal, and report only that the user does not exist.
+            throw new MinioException(
+                    409,
+                    "ChangeNotInEffect",
+                    "The change is stored, but may not be in effect yet (%s). See 'cyxcloud status'."
+                            .formatted(e.getMessage()));
         }
     }
 
-    private static String operation(RequestHead head) { return head.path().substring(head.path().lastIndexOf('/') + 1); }
+    private static String operation(RequestHead head) {
+        return head.path().substring(head.path().lastIndexOf('/') + 1);
+    }
 
-private static Handler handler(RequestHead head) { if (!OPERATIONS.contains(operation(head))) { throw notImplemented(head); }
+    private static Handler handler(RequestHead head) {
+        if (!OPERATIONS.contains(operation(head))) {
+            throw notImplemented(head);
+        }
         return switch (head.method() + " " + head.path().replaceFirst("^/minio/admin/v[34]/", "")) {
             case "PUT add-user" -> MinioUsers::add;
             case "DELETE remove-user" -> MinioUsers::remove;

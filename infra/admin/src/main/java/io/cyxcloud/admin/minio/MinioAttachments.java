@@ -44,7 +44,8 @@ final class MinioAttachments {
                 attaches
                         ? apply(call, holder, names, List.of())
                         : apply(call, holder, List.of(), names);
-        if (changed.isEmpty()) { MinioAdmin.awaitEffect(call.identities::awaitCurrent);
+        if (changed.isEmpty()) {
+            MinioAdmin.awaitEffect(call.identities::awaitCurrent);
             throw new MinioException(
                     400,
                     "XMinioAdminPolicyChangeAlreadyApplied",

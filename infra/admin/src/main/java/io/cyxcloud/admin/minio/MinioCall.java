@@ -34,7 +34,6 @@ final class MinioCall implements AdminClient {
     private final AdminService service;
     private final byte[] body;
     private @Nullable PayloadCipher cipher;
-    
 
     MinioCall(Caller caller, AdminCluster cluster, IdentityFollower identities, byte[] body)
             throws IOException, InterruptedException {
@@ -46,7 +45,8 @@ final class MinioCall implements AdminClient {
         var _ = cluster.shared(UserCredentials.class, identities::credentials);
     }
 
-    @Override public <Q extends Record, R> R call(Endpoint<Q, R> endpoint, Q request)
+    @Override
+    public <Q extends Record, R> R call(Endpoint<Q, R> endpoint, Q request)
             throws IOException, InterruptedException {
         return service.call(caller, endpoint, () -> request);
     }
@@ -55,7 +55,6 @@ final class MinioCall implements AdminClient {
     <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request)
             throws IOException, InterruptedException {
         var _ = call(endpoint, request);
-        
     }
 
     /** Creates an identity. Returns false if it exists, as when two scripts run at once. */
@@ -72,7 +71,8 @@ final class MinioCall implements AdminClient {
         }
     }
 
-    @Override public void close() {}
+    @Override
+    public void close() {}
 
     /** Denies a caller who can use none of the endpoints, before any costly or partial work. */
     void requireAny(Endpoint<?, ?>... endpoints) {

@@ -61,7 +61,7 @@ public final class MinioPolicies {
     public static Optional<PolicyApi.NewPolicy> storedBuiltIn(String name) {
         return Optional.of(name)
                 .filter(BUILT_IN::containsKey)
-                .map(_ -> stored(name, StoredDocuments.ofPolicy( builtIn(name))));
+                .map(_ -> stored(name, StoredDocuments.ofPolicy(builtIn(name))));
     }
 
     /** Returns the name under which MinIO's clients know a stored policy. */
@@ -79,15 +79,19 @@ public final class MinioPolicies {
         if (name.contains(",")) {
             throw AdminException.invalid("the name of a policy must not contain a comma");
         }
-        Stored policy = StoredDocuments.ofPolicy( call.body(".*"));
+        Stored policy = StoredDocuments.ofPolicy(call.body(".*"));
         List<PolicyApi.Policy> parts = new MinioPolicies(call).parts(name);
         if (parts.isEmpty() && !create(call, name, policy)) {
             parts = new MinioPolicies(call).parts(name);
         }
         for (PolicyApi.Policy part : parts) {
             // An update restarts the time from which the policy's users may read the past.
-            if (!policy.document().equals(part.document()) || !policy.source().equals(part.source())) {
-                call.change(PolicyApi.UPDATE, new PolicyApi.PolicyChange(part.name(), policy.document(), policy.source()));
+            if (!policy.document().equals(part.document())
+                    || !policy.source().equals(part.source())) {
+                call.change(
+                        PolicyApi.UPDATE,
+                        new PolicyApi.PolicyChange(
+                                part.name(), policy.document(), policy.source()));
             }
             policy = new Stored(StoredDocuments.NOTHING, "");
         }
@@ -142,7 +146,7 @@ public final class MinioPolicies {
         if (!parts(name).isEmpty()) {
             return parts(name).stream().map(PolicyApi.Policy::name).toList();
         }
-        var _ = create(call, name, StoredDocuments.ofPolicy( builtIn(name)));
+        var _ = create(call, name, StoredDocuments.ofPolicy(builtIn(name)));
         return List.of(MinioNames.POLICY_PREFIX + "-" + name);
     }
 
@@ -160,7 +164,10 @@ public final class MinioPolicies {
 
     private static PolicyApi.NewPolicy stored(String name, Stored policy) {
         return new PolicyApi.NewPolicy(
-                MinioNames.POLICY_PREFIX + "-" + name, "Written for MinIO", policy.document(), policy.source());
+                MinioNames.POLICY_PREFIX + "-" + name,
+                "Written for MinIO",
+                policy.document(),
+                policy.source());
     }
 
     /** A policy with the prefix hides one without it. */
@@ -172,7 +179,10 @@ public final class MinioPolicies {
     private JsonNode shown(String name) {
         List<Stored> documents =
                 parts(name).stream()
-                        .map(part -> new Stored(call.visible(part.document(), "iam:GetPolicyVersion"), Objects.toString(part.source(), "")))
+                        .map(part ->
+                                new Stored(
+                                        call.visible(part.document(), "iam:GetPolicyVersion"),
+                                        Objects.toString(part.source(), "")))
                         .toList();
         return documents.isEmpty() ? builtIn(name) : StoredDocuments.shown(documents);
     }

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Quotas, the sizes of buckets, and the state of the machines. Object counts include versions. */
 final class MinioUsage {
@@ -59,7 +58,11 @@ final class MinioUsage {
         if (call.cluster.metadata().bucket(bucket).isEmpty()) {
             throw S3Error.NO_SUCH_BUCKET.failure();
         }
-        return MinioCall.json(quota(call.visible(usage(call, Stream.of(bucket)).get(bucket), BucketApi.USAGE.action())));
+        return MinioCall.json(
+                quota(
+                        call.visible(
+                                usage(call, Stream.of(bucket)).get(bucket),
+                                BucketApi.USAGE.action())));
     }
 
     private static ObjectNode quota(BucketApi.Usage usage) {
@@ -91,8 +94,12 @@ final class MinioUsage {
                                         .limits()));
         ArrayNode buckets = account.putArray("Buckets");
         List<BucketRow> rows = buckets(call);
-Map<String, BucketApi.Usage> sizes = AdminService.permits(call.caller, BucketApi.USAGE) ? usage(call, rows.stream().map(BucketRow::name)) : Map.of();
-for (BucketRow row : rows) { S3Permissions permissions = S3Permissions.of(call.cluster, call.caller, row);
+        Map<String, BucketApi.Usage> sizes =
+                AdminService.permits(call.caller, BucketApi.USAGE)
+                        ? usage(call, rows.stream().map(BucketRow::name))
+                        : Map.of();
+        for (BucketRow row : rows) {
+            S3Permissions permissions = S3Permissions.of(call.cluster, call.caller, row);
             boolean reads = permissions.mayList("");
             boolean writes = permissions.allows(Action.PUT_OBJECT, "");
             if (reads || writes) {
@@ -114,10 +121,12 @@ for (BucketRow row : rows) { S3Permissions permissions = S3Permissions.of(call.c
         call.requireAny(BucketApi.USAGE);
         ObjectNode data = MinioCall.object().put("lastUpdate", IsoTime.format(call.caller.nowMs()));
         ObjectNode buckets = data.putObject("bucketsUsageInfo");
-        for (BucketApi.Usage usage : usage(call, buckets(call).stream().map(BucketRow::name)).values()) { buckets.putObject(usage.name())
-                        .put("size", usage.sizeBytes())
-                        .put("objectsCount", usage.objects())
-                        .put("versionsCount", usage.objects());
+        for (BucketApi.Usage usage :
+                usage(call, buckets(call).stream().map(BucketRow::name)).values()) {
+            buckets.putObject(usage.name())
+                    .put("size", usage.sizeBytes())
+                    .put("objectsCount", usage.objects())
+                    .put("versionsCount", usage.objects());
         }
         return MinioCall.json(
                 data.put("bucketsCount", buckets.size())
@@ -130,10 +139,16 @@ for (BucketRow row : rows) { S3Permissions permissions = S3Permissions.of(call.c
     }
 
     /** Returns the usage by name, for the buckets of which the caller may see it. */
-private static Map<String, BucketApi.Usage> usage(MinioCall call, Stream<String> buckets) throws IOException, InterruptedException {
-Map<String, BucketApi.Usage> all = new TreeMap<>();
-for (List<String> names : buckets.gather(Gatherers.windowFixed(BucketApi.NAMES_MAX)).toList()) { call.call(BucketApi.USAGE, new BucketApi.UsageRequest(names)).buckets().forEach(usage -> all.put(usage.name(), usage)); }
-return all;
+    private static Map<String, BucketApi.Usage> usage(MinioCall call, Stream<String> buckets)
+            throws IOException, InterruptedException {
+        Map<String, BucketApi.Usage> all = new TreeMap<>();
+        for (List<String> names :
+                buckets.gather(Gatherers.windowFixed(BucketApi.NAMES_MAX)).toList()) {
+            call.call(BucketApi.USAGE, new BucketApi.UsageRequest(names))
+                    .buckets()
+                    .forEach(usage -> all.put(usage.name(), usage));
+        }
+        return all;
     }
 
     /** Returns the buckets of the caller's account, whether or not it may use them. */

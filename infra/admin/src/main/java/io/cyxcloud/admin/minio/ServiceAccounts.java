@@ -13,7 +13,6 @@ import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.EntityRow;
-import io.cyxcloud.events.identity.InlinePolicy;
 import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.identity.KeyNotes;
 import io.cyxcloud.jobs.migration.core.MinioCaller;
@@ -56,14 +55,20 @@ final class ServiceAccounts {
         String secret = Objects.toString(MinioCall.text(body, "secretKey"), generated.secret());
         long expiresMs = Objects.requireNonNullElse(expiresMs(body, "expiration"), 0L);
         Stored policy = document(call, user, body.path("policy"));
-var notes = new KeyNotes(label(body, "name", ""), label(body, "description", label(body, "comment", "")), policy.source());
+        var notes =
+                new KeyNotes(
+                        label(body, "name", ""),
+                        label(body, "description", label(body, "comment", "")),
+                        policy.source());
         var key =
                 new UserApi.NewKey(
                         user,
                         accessKey,
-                        secret, policy.document(),
+                        secret,
+                        policy.document(),
                         expiresMs == 0 ? null : expiresMs,
-                        status(MinioCall.text(body, "status")), notes);
+                        status(MinioCall.text(body, "status")),
+                        notes);
         if (user.equals(call.rootName())) {
             createRootHolder(call);
         }
@@ -113,14 +118,21 @@ var notes = new KeyNotes(label(body, "name", ""), label(body, "description", lab
                 call.decryptedBody("new(Policy|SecretKey|Status|Name|Description|Expiration)");
         String status = MinioCall.text(body, "newStatus");
         var change = new UserApi.KeyChange(key.accessKey(), status(status));
-        Stored policy = body.hasNonNull("newPolicy") ? document(call, user, body.path("newPolicy")) : null;
-KeyNotes old = key.limits().notes();
-var notes = new KeyNotes(label(body, "newName", old.name()), label(body, "newDescription", old.description()), policy == null ? old.source() : policy.source());
-var edit =
+        Stored policy =
+                body.hasNonNull("newPolicy") ? document(call, user, body.path("newPolicy")) : null;
+        KeyNotes old = key.limits().notes();
+        var notes =
+                new KeyNotes(
+                        label(body, "newName", old.name()),
+                        label(body, "newDescription", old.description()),
+                        policy == null ? old.source() : policy.source());
+        var edit =
                 new UserApi.KeyEdit(
                         key.accessKey(),
                         MinioCall.text(body, "newSecretKey"),
-                        policy == null ? null : policy.document(), expiresMs(body, "newExpiration"), notes);
+                        policy == null ? null : policy.document(),
+                        expiresMs(body, "newExpiration"),
+                        notes);
         if (!edit.equals(new UserApi.KeyEdit(key.accessKey(), null, null, null, old))) {
             call.change(call.forKeysOf(user, UserApi.EDIT_OWN_KEY, UserApi.EDIT_KEY), edit);
         }
@@ -190,7 +202,9 @@ var edit =
                                         .stream())
                         .map(row -> new Stored(row.document(), row.source()));
         Stream<Stored> inline =
-                holders.stream().flatMap(row -> row.inline().stream()).map(one -> new Stored(one.document(), ""));
+                holders.stream()
+                        .flatMap(row -> row.inline().stream())
+                        .map(one -> new Stored(one.document(), ""));
         return StoredDocuments.shown(Stream.concat(attached, inline).toList());
     }
 
@@ -262,7 +276,10 @@ var edit =
     }
 
     private static ObjectNode view(StoredKey key) {
-        return MinioCall.object().put("name", key.limits().notes().name()).put("description", key.limits().notes().description()).removeIf(label -> label.asText().isEmpty())
+        return MinioCall.object()
+                .put("name", key.limits().notes().name())
+                .put("description", key.limits().notes().description())
+                .removeIf(label -> label.asText().isEmpty())
                 .put("accessKey", key.accessKey())
                 .put("parentUser", key.userName())
                 .put("accountStatus", key.status() == AccessKeyStatus.ACTIVE ? "on" : "off")
@@ -291,12 +308,13 @@ var edit =
     }
 
     private static Stored document(MinioCall call, String user, JsonNode policy) {
-        return StoredDocuments.ofKey( policy, MinioCaller.serviceAccount(user, user.equals(call.rootName())));
+        return StoredDocuments.ofKey(
+                policy, MinioCaller.serviceAccount(user, user.equals(call.rootName())));
     }
 
     private static String label(JsonNode body, String field, String otherwise) {
-String label = Objects.toString(MinioCall.text(body, field), otherwise);
-if (label.length() > LABEL_CHARS_MAX) {
+        String label = Objects.toString(MinioCall.text(body, field), otherwise);
+        if (label.length() > LABEL_CHARS_MAX) {
             throw AdminException.invalid(
                     "a name or description can have " + LABEL_CHARS_MAX + " characters");
         }

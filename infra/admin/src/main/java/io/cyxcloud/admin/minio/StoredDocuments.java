@@ -6,23 +6,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminException;
-import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
-import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.migration.core.MinioCaller;
 import io.cyxcloud.jobs.migration.core.MinioPolicy;
 import io.cyxcloud.jobs.migration.core.SubmittedPolicy;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Converts between MinIO's policies and stored documents. Thread-safe.
- */
+/** Converts between MinIO's policies and stored documents. Thread-safe. */
 final class StoredDocuments {
     /** A document, and the policy that clients sent and expect to read back, or empty. */
-record Stored(String document, String source) {}
+    record Stored(String document, String source) {}
 
     /** A document needs a statement. This one has no effect. */
     static final String NOTHING =
@@ -35,7 +29,7 @@ record Stored(String document, String source) {}
     private StoredDocuments() {}
 
     /** Returns the document of a managed policy. Throws if the policy cannot keep its meaning. */
-    static Stored ofPolicy( JsonNode policy) {
+    static Stored ofPolicy(JsonNode policy) {
         MinioPolicy translated = SubmittedPolicy.translate(policy, MinioCaller.USER);
         if (!translated.equals(SubmittedPolicy.translate(policy, MinioCaller.KEY_OF_USER))) {
             throw AdminException.invalid(
@@ -45,7 +39,7 @@ record Stored(String document, String source) {}
     }
 
     /** Returns the document of a service account. A blank policy inherits the parent's rights. */
-    static Stored ofKey( JsonNode given, MinioCaller caller) {
+    static Stored ofKey(JsonNode given, MinioCaller caller) {
         JsonNode policy = given.isTextual() ? parse(given.asText()) : given;
         if (policy.isNull()
                 || policy.isMissingNode()
@@ -60,7 +54,7 @@ record Stored(String document, String source) {}
                 IdentityLimits.KEY_POLICY_CHARS_MAX - 2 * ServiceAccounts.LABEL_CHARS_MAX);
     }
 
-    private static Stored document( JsonNode policy, MinioPolicy translated, int charsMax) {
+    private static Stored document(JsonNode policy, MinioPolicy translated, int charsMax) {
         String plain = translated.statements().isEmpty() ? NOTHING : translated.document();
         if (plain.length() > charsMax) {
             throw AdminException.invalid(
@@ -68,7 +62,7 @@ record Stored(String document, String source) {}
                             .formatted(plain.length(), charsMax));
         }
         String source = policy.toString();
-return new Stored(plain, plain.length() + source.length() > charsMax ? "" : source);
+        return new Stored(plain, plain.length() + source.length() > charsMax ? "" : source);
     }
 
     /** Returns whether a key's document leaves it the S3 rights of its user. */
@@ -79,18 +73,30 @@ return new Stored(plain, plain.length() + source.length() > charsMax ? "" : sour
     }
 
     /** Merges documents into one policy. Each appears as its source, if it has one. */
-static ObjectNode shown(List<Stored> documents) {
-ObjectNode policy = MinioCall.object().put("Version", "2012-10-17");
-ArrayNode statements = policy.putArray("Statement");
-documents.stream().map(one -> isPolicy(one.source()) ? one.source() : one.document()).filter(text -> !text.equals(NOTHING)).forEach(text -> statements.addAll(statements(text)));
-return policy; }
+    static ObjectNode shown(List<Stored> documents) {
+        ObjectNode policy = MinioCall.object().put("Version", "2012-10-17");
+        ArrayNode statements = policy.putArray("Statement");
+        documents.stream()
+                .map(one -> isPolicy(one.source()) ? one.source() : one.document())
+                .filter(text -> !text.equals(NOTHING))
+                .forEach(text -> statements.addAll(statements(text)));
+        return policy;
+    }
 
-/** The admin API stores any text as a source, which must not make a listing fail. */
-private static boolean isPolicy(String source) { try { return !source.isEmpty() && parse(source).has("Statement"); } catch (AdminException _) { return false; } }
+    /** The admin API stores any text as a source, which must not make a listing fail. */
+    private static boolean isPolicy(String source) {
+        try {
+            return !source.isEmpty() && parse(source).has("Statement");
+        } catch (AdminException _) {
+            return false;
+        }
+    }
 
-private static List<JsonNode> statements(String document) { return MinioPolicy.elements(parse(document).path("Statement")); }
+    private static List<JsonNode> statements(String document) {
+        return MinioPolicy.elements(parse(document).path("Statement"));
+    }
 
-static ObjectNode parse(String document) {
+    static ObjectNode parse(String document) {
         return (ObjectNode) MinioCall.parse(document.getBytes(UTF_8), ".*");
     }
 }

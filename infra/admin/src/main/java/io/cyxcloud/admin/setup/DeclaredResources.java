@@ -19,8 +19,10 @@ import java.util.TreeMap;
 record DeclaredResources(
         List<NotificationApi.PutTarget> targets,
         Map<String, String> usedTargets,
-        Map<String, String> usedKeys, List<String> keys) {
-    static final DeclaredResources NONE = new DeclaredResources(List.of(), Map.of(), Map.of(), List.of());
+        Map<String, String> usedKeys,
+        List<String> keys) {
+    static final DeclaredResources NONE =
+            new DeclaredResources(List.of(), Map.of(), Map.of(), List.of());
 
     static DeclaredResources read(SetupNode root) {
         Map<String, String> usedTargets = new TreeMap<>();
@@ -34,11 +36,19 @@ record DeclaredResources(
             }
         }
         SetupNode keys = root.at("encryptionKeys");
-for (SetupNode key : keys.items()) { key.require(KeySet.NAME.matcher(key.text()).matches(), "expected a name of at most 256 letters, digits and _./:+=@-"); usedKeys.put(key.text(), key.location()); }
-List<SetupNode> targets = root.at("targets").entries();
+        for (SetupNode key : keys.items()) {
+            key.require(
+                    KeySet.NAME.matcher(key.text()).matches(),
+                    "expected a name of at most 256 letters, digits and _./:+=@-");
+            usedKeys.put(key.text(), key.location());
+        }
+        List<SetupNode> targets = root.at("targets").entries();
         targets.forEach(target -> usedTargets.remove(target.name()));
         return new DeclaredResources(
-                targets.stream().map(DeclaredResources::target).toList(), usedTargets, usedKeys, keys.texts());
+                targets.stream().map(DeclaredResources::target).toList(),
+                usedTargets,
+                usedKeys,
+                keys.texts());
     }
 
     private static NotificationApi.PutTarget target(SetupNode node) {
@@ -74,10 +84,22 @@ List<SetupNode> targets = root.at("targets").entries();
         // S3 accepts an unknown key as a default, and then rejects every upload.
         for (var use : usedKeys.entrySet()) {
             String name = use.getKey();
-KeyApi.Keys stored = plan.list(KeyApi.LIST);
-if (stored.keys().stream().noneMatch(key -> key.name().equals(name))) {
-plan.require(keys.contains(name) && stored.replicated(), use.getValue(), "there is no such key; run 'cyxcloud keys create %s'%s".formatted(name, stored.replicated() ? ", or add it to encryptionKeys" : ", and give every role the new key file"));
-plan.add("create encryption key " + name + " (back up the keys again)", KeyApi.CREATE, new KeyApi.KeyName(name, false)); }
+            KeyApi.Keys stored = plan.list(KeyApi.LIST);
+            if (stored.keys().stream().noneMatch(key -> key.name().equals(name))) {
+                plan.require(
+                        keys.contains(name) && stored.replicated(),
+                        use.getValue(),
+                        "there is no such key; run 'cyxcloud keys create %s'%s"
+                                .formatted(
+                                        name,
+                                        stored.replicated()
+                                                ? ", or add it to encryptionKeys"
+                                                : ", and give every role the new key file"));
+                plan.add(
+                        "create encryption key " + name + " (back up the keys again)",
+                        KeyApi.CREATE,
+                        new KeyApi.KeyName(name, false));
+            }
         }
     }
 }

@@ -59,7 +59,8 @@ public final class Setup {
     public static Setup read(Path file, Map<String, String> environment) {
         SetupNode root = SetupNode.read(file, environment);
         root.require(
-                root.value().isObject(), "expected buckets, users, groups, policies, targets or encryptionKeys");
+                root.value().isObject(),
+                "expected buckets, users, groups, policies, targets or encryptionKeys");
         root.allow("buckets users groups policies targets encryptionKeys");
         Setup setup =
                 new Setup(

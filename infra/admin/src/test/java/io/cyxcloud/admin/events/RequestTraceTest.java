@@ -54,7 +54,8 @@ class RequestTraceTest implements EventStream.Listener {
         "user=alice,user=ali",
         "user=KEY,user=KEY&bucket=c",
         "operation=GetObject,operation=put_object",
-        "operation=get_object,operation=iam:GetUser", "bucket=b,operation=minio:add-user&operation=sts:AssumeRoleWithWebIdentity",
+        "operation=get_object,operation=iam:GetUser",
+        "bucket=b,operation=minio:add-user&operation=sts:AssumeRoleWithWebIdentity",
         "status=2xx,status=200",
         "status=404&status=206,status=4xx",
         "errors=false,errors=true",
@@ -66,7 +67,15 @@ class RequestTraceTest implements EventStream.Listener {
     }
 
     @ParameterizedTest
-    @CsvSource({"operation=get", "operation=iam:GetUsr", "operation=sts:GetUser", "operation=minio:add", "status=40", "durationMsMin=-1", "bucket=s3://b"})
+    @CsvSource({
+        "operation=get",
+        "operation=iam:GetUsr",
+        "operation=sts:GetUser",
+        "operation=minio:add",
+        "status=40",
+        "durationMsMin=-1",
+        "bucket=s3://b"
+    })
     void rejectsInvalidFilters(String query) {
         assertThatThrownBy(() -> filter(query)).isInstanceOf(AdminException.class);
     }

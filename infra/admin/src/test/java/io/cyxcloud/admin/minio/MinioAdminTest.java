@@ -7,5 +7,15 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import org.junit.jupiter.api.Test;
 
 class MinioAdminTest {
-@Test void aFailedWaitIsAnErrorThatClientsDoNotRetry() {
-assertThatThrownBy(() -> MinioAdmin.awaitEffect(() -> { throw S3Error.SERVICE_UNAVAILABLE.failure(); })).hasMessageContaining("may not be in effect").isInstanceOfSatisfying(MinioException.class, e -> assertThat(e.reply("", "").status()).isEqualTo(409)); } }
+    @Test
+    void aFailedWaitIsAnErrorThatClientsDoNotRetry() {
+        assertThatThrownBy(() ->
+                        MinioAdmin.awaitEffect(() -> {
+                            throw S3Error.SERVICE_UNAVAILABLE.failure();
+                        }))
+                .hasMessageContaining("may not be in effect")
+                .isInstanceOfSatisfying(
+                        MinioException.class,
+                        e -> assertThat(e.reply("", "").status()).isEqualTo(409));
+    }
+}

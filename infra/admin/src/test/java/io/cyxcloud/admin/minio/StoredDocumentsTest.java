@@ -27,7 +27,8 @@ class StoredDocumentsTest {
     private static Caller holder(JsonNode... policies) {
         return Accounts.member(
                 Stream.of(policies)
-                        .map(one -> IdentityPolicies.check(StoredDocuments.ofPolicy(one).document()))
+                        .map(one ->
+                                IdentityPolicies.check(StoredDocuments.ofPolicy(one).document()))
                         .flatMap(document ->
                                 MinioPolicy.elements(
                                         StoredDocuments.parse(document).path("Statement"))
@@ -43,9 +44,9 @@ class StoredDocumentsTest {
                 READ + ",'Condition':{'StringEqual':{'aws:Referer':'x'}}",
                 READ + ",'Condition':{'StringEquals':{'aws:principaltype':'User'}}",
                 READ + ",'Condition':{'StringEquals':{'jwt:groups':'x'}}",
-READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
-"'Effect':'Allow','Action':'s3:GetObjectVersionAttributes','Resource':'*'",
-"'Effect':'Allow','Action':'admin:DisableUser'",
+                READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
+                "'Effect':'Allow','Action':'s3:GetObjectVersionAttributes','Resource':'*'",
+                "'Effect':'Allow','Action':'admin:DisableUser'",
                 "'Effect':'Allow','Action':'s3:GetObject'",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':[]",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':'arn:aws:s3:::b/${jwt:sub}'",
@@ -53,7 +54,7 @@ READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
                 "'Effect':'Deny','Action':'s3:GetObject','Resource':'arn:aws:s3::b/*'"
             })
     void rejectsAPolicyThatWouldChangeItsMeaning(String statement) {
-        assertThatThrownBy(() -> StoredDocuments.ofPolicy( policy(statement)))
+        assertThatThrownBy(() -> StoredDocuments.ofPolicy(policy(statement)))
                 .isInstanceOfSatisfying(
                         RuntimeException.class,
                         e ->
@@ -68,18 +69,17 @@ READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
                 READ + ",'Condition':{'IpAddress':{'aws:SourceIp':['10.0.0.0/8']}}",
                 "'Effect':'Allow','Action':'*','Resource':'*'",
                 "'Effect':'Allow','Action':'admin:Prometheus'",
-"'Effect':'Allow','Action':['admin:DisableUser','admin:EnableUser']",
-"'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::app-*'",
-"'Effect':'Allow','Action':['s3:Get*','s3:List*'],'Resource':'*'",
-"'Effect':'Deny','Action':['s3:GetObject','s3:ListBucket'],'Resource':'*'",
-"'Effect':'Deny','Action':'s3:PutObject','Resource':'*','Condition':{'Null':{'s3:x-amz-server-side-encryption':'true'}}",
+                "'Effect':'Allow','Action':['admin:DisableUser','admin:EnableUser']",
+                "'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::app-*'",
+                "'Effect':'Allow','Action':['s3:Get*','s3:List*'],'Resource':'*'",
+                "'Effect':'Deny','Action':['s3:GetObject','s3:ListBucket'],'Resource':'*'",
+                "'Effect':'Deny','Action':'s3:PutObject','Resource':'*','Condition':{'Null':{'s3:x-amz-server-side-encryption':'true'}}",
                 "'Effect':'Allow','Action':'s3:ListBucket','Resource':'arn:aws:s3:::b','Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}"
             })
     void showsAPolicyAsItWasSent(String statement) {
         var stored = StoredDocuments.ofPolicy(policy(statement));
-assertThat(IdentityPolicies.check(stored.document())).doesNotContain("\"Id\"");
+        assertThat(IdentityPolicies.check(stored.document())).doesNotContain("\"Id\"");
         assertThat(StoredDocuments.shown(List.of(stored))).isEqualTo(policy(statement));
-        
     }
 
     @Test
@@ -113,7 +113,10 @@ assertThat(IdentityPolicies.check(stored.document())).doesNotContain("\"Id\"");
                                 policy(READ).toString()))
                 .filteredOn(text ->
                         StoredDocuments.inherits(
-                                StoredDocuments.ofKey( StoredDocuments.parse(text), MinioCaller.KEY_OF_USER).document()))
+                                StoredDocuments.ofKey(
+                                                StoredDocuments.parse(text),
+                                                MinioCaller.KEY_OF_USER)
+                                        .document()))
                 .containsExactly("{}");
     }
 }

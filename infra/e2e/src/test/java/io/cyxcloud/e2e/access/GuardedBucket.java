@@ -185,7 +185,8 @@ final class GuardedBucket implements AutoCloseable {
         client.call(
                 UserApi.CREATE,
                 Json.MAPPER.convertValue(Map.of("name", name), UserApi.NewUser.class));
-        client.call(PolicyApi.CREATE, new PolicyApi.NewPolicy(name, null, document(statements), null));
+        client.call(
+                PolicyApi.CREATE, new PolicyApi.NewPolicy(name, null, document(statements), null));
         client.call(PolicyApi.of(EntityKind.USER).attach(), new PolicyApi.Binding(name, name));
         client.call(
                 UserApi.CREATE_KEY,

@@ -94,6 +94,20 @@ class SetupFileIT {
     }
 
     @Test
+    void aDeclaredKeyEncryptsTheNextUpload() throws IOException {
+        assertThat(apply(0, "encryptionKeys: [NAME]\nbuckets: {NAME: {encryption: {key: NAME}}}"))
+                .contains("create encryption key");
+        objects.put("k", 1);
+        assertThat(
+                        objects.client()
+                                .headObject(b -> b.bucket(objects.name()).key("k"))
+                                .join()
+                                .ssekmsKeyId())
+                .endsWith(objects.name());
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+    }
+
+    @Test
     void unknownNamesPreventEveryChange() throws IOException {
         assertThat(
                         apply(

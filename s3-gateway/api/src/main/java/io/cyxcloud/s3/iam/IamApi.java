@@ -107,9 +107,15 @@ public final class IamApi implements AccountService {
     }
 
     /** Returns the operations as the access log names them, such as {@code iam:GetUser}. */
-public static Stream<String> operations() { return Stream.concat(Stream.of("sts:" + WebIdentitySessions.ACTION), SERVICES.values().stream().flatMap(api -> api.operations().names().stream().map((api.name() + ":")::concat))); }
+    public static Stream<String> operations() {
+        return Stream.concat(
+                Stream.of("sts:" + WebIdentitySessions.ACTION),
+                SERVICES.values().stream()
+                        .flatMap(api ->
+                                api.operations().names().stream().map((api.name() + ":")::concat)));
+    }
 
-@Override
+    @Override
     public MinioApi minio() {
         return directory.minio();
     }
@@ -170,7 +176,8 @@ public static Stream<String> operations() { return Stream.concat(Stream.of("sts:
     private static String document(
             IamForm form, Service service, RequestContext context, Consumer<XmlWriter> result) {
         String action = form.required("Action");
-        if (service.operations().names().contains(action) || action.equals(WebIdentitySessions.ACTION)) {
+        if (service.operations().names().contains(action)
+                || action.equals(WebIdentitySessions.ACTION)) {
             context.setOperation(service.name(), action);
         }
         XmlWriter out = XmlWriter.document(action + "Response", service.namespace());

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements the IAM actions on tags, and gives new entities their path and tags. */
@@ -105,7 +104,7 @@ final class IamLabels {
             @Nullable String path,
             Map<String, String> set,
             List<String> remove) {
-        
+
         var _ =
                 call.execute(
                         new ChangeLabels(

@@ -74,5 +74,7 @@ final class IamOperations {
         operation.handler().handle(call, result);
     }
 
-    Set<String> names() { return operations.keySet(); }
+    Set<String> names() {
+        return operations.keySet();
+    }
 }

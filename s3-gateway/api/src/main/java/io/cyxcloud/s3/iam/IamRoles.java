@@ -138,7 +138,9 @@ final class IamRoles {
         Entity role = role(call).entity();
         String document = TrustPolicy.check(call.form().required("PolicyDocument"));
         requireMembers(call, document);
-        var _ = call.execute(new ReplaceDocument(call.commandId(), role, document, call.nowMs(), ""));
+        var _ =
+                call.execute(
+                        new ReplaceDocument(call.commandId(), role, document, call.nowMs(), ""));
     }
 
     /** Must follow the authorization, because a rejection reveals that a user does not exist. */

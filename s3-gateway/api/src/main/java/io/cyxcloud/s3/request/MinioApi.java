@@ -16,7 +16,8 @@ public interface MinioApi {
                     "(?s)/minio/((admin|kms|metrics|storage|peer|lock|bootstrap|grid|grid/lock)/v\\d+|(v2|prometheus)/metrics|webrpc)(/.*)?");
 
     /** The last path segments of the calls that are served. They name them in the access log. */
-List<String> OPERATIONS = List.of(
+    List<String> OPERATIONS =
+            List.of(
                     """
                     accountinfo add-canned-policy add-service-account add-user attach
                     datausageinfo delete-service-account detach get-bucket-quota group groups info
@@ -24,9 +25,11 @@ List<String> OPERATIONS = List.of(
                     list-canned-policies list-service-accounts list-users policy-entities
                     remove-canned-policy remove-user set-bucket-quota set-group-status
                     set-user-or-group-policy set-user-status update-group-members
-                    update-service-account user-info""".split("\\s", -1));
+                    update-service-account user-info\
+                    """
+                            .split("\\s", -1));
 
-/** Returns whether a request is for one of these APIs. Plain health checks never get here. */
+    /** Returns whether a request is for one of these APIs. Plain health checks never get here. */
     static boolean isAddressed(RequestHead head, @Nullable String bucket) {
         return "minio".equals(bucket)
                 && (PATHS.matcher(head.path()).matches()

@@ -78,7 +78,8 @@ public final class EntityDecider {
                 kind == EntityKind.USER
                         ? Optional.of("users must be created with CreateUser")
                         : validateName(entity.name(), kind.nameCharsMax())
-                                .or(() -> validateDocument(kind, create.document(), create.source()))
+                                .or(() ->
+                                        validateDocument(kind, create.document(), create.source()))
                                 .or(() -> validateDescription(create.description()));
         if (problem.isPresent()) {
             return invalid(problem.get());
@@ -102,7 +103,8 @@ public final class EntityDecider {
                         entity,
                         create.id(),
                         create.description(),
-                        create.document(), create.source(),
+                        create.document(),
+                        create.source(),
                         create.atMs()));
     }
 
@@ -130,7 +132,10 @@ public final class EntityDecider {
         return validateDocument(row.entity().kind(), replace.document(), replace.source())
                 .map(EntityDecider::invalid)
                 .orElseGet(() ->
-                        changed(replace, row.withDocument(replace.document(), replace.source(), replace.atMs())));
+                        changed(
+                                replace,
+                                row.withDocument(
+                                        replace.document(), replace.source(), replace.atMs())));
     }
 
     private static Decision<IdentityEvent, IdentityReply> update(
@@ -258,7 +263,9 @@ public final class EntityDecider {
                                 .formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
     }
 
-    private static Optional<String> validateDocument(EntityKind kind, String document, String source) { int chars = document.length() + source.length();
+    private static Optional<String> validateDocument(
+            EntityKind kind, String document, String source) {
+        int chars = document.length() + source.length();
         int charsMax = kind.documentCharsMax();
         if (charsMax == 0) {
             return chars == 0

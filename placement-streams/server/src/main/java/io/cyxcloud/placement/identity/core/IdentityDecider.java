@@ -215,11 +215,12 @@ public final class IdentityDecider {
             return noSuchKey(edit.accessKey());
         }
         KeyNotes old = key.limits().notes();
-KeyNotes notes = Objects.requireNonNullElse(edit.notes(), old.withSource(""));
-var limits =
+        KeyNotes notes = Objects.requireNonNullElse(edit.notes(), old.withSource(""));
+        var limits =
                 new KeyLimits(
                         Objects.requireNonNullElse(edit.policy(), key.limits().policy()),
-                        Objects.requireNonNullElse(edit.expiresMs(), key.limits().expiresMs()), edit.policy() == null ? notes.withSource(old.source()) : notes);
+                        Objects.requireNonNullElse(edit.expiresMs(), key.limits().expiresMs()),
+                        edit.policy() == null ? notes.withSource(old.source()) : notes);
         if (edit.secret() == null && limits.equals(key.limits())) {
             return Decision.reply(new IdentityDone(user));
         }

@@ -133,12 +133,20 @@ class EntityDeciderTest {
         }
     }
 
-    @Test void tagsDoNotChangeTheStatus() { givenAlice();
-assertAccepted(new ChangeLabels(Given.command(6), ALICE, null, Map.of(), List.of(), 6, true));
-assertAccepted(new ChangeLabels(Given.command(7), ALICE, null, Map.of("a", "b"), List.of(), 7, null));
-assertThat(row).extracting(EntityRow::labels).isEqualTo(new EntityLabels("/", Map.of("a", "b"), true)); }
+    @Test
+    void tagsDoNotChangeTheStatus() {
+        givenAlice();
+        assertAccepted(
+                new ChangeLabels(Given.command(6), ALICE, null, Map.of(), List.of(), 6, true));
+        assertAccepted(
+                new ChangeLabels(
+                        Given.command(7), ALICE, null, Map.of("a", "b"), List.of(), 7, null));
+        assertThat(row)
+                .extracting(EntityRow::labels)
+                .isEqualTo(new EntityLabels("/", Map.of("a", "b"), true));
+    }
 
-@Test
+    @Test
     void replacingDocumentIncrementsVersion() {
         assertAccepted(create(READERS, "{}"));
         assertAccepted(new ReplaceDocument(Given.command(6), READERS, "{ }", 600, "source"));
@@ -155,8 +163,17 @@ assertThat(row).extracting(EntityRow::labels).isEqualTo(new EntityLabels("/", Ma
                                 List.of(),
                                 List.of(),
                                 List.of(),
-                                EntityLabels.NONE, 3_600, "source"));
-assertRejected(IdentityRejection.INVALID_INPUT, new ReplaceDocument(Given.command(7), READERS, "{}", 700, "x".repeat(EntityKind.POLICY.documentCharsMax())));
+                                EntityLabels.NONE,
+                                3_600,
+                                "source"));
+        assertRejected(
+                IdentityRejection.INVALID_INPUT,
+                new ReplaceDocument(
+                        Given.command(7),
+                        READERS,
+                        "{}",
+                        700,
+                        "x".repeat(EntityKind.POLICY.documentCharsMax())));
         givenAlice();
         assertRejected(
                 IdentityRejection.INVALID_INPUT,

@@ -53,14 +53,31 @@ final class MinioAdminActions {
     }
 
     /** Explains each action of the table that an Allow covers, but that grants nothing. */
-static List<String> withoutEffect(MinioActions actions) {
-Map<Boolean, List<List<String>>> rows = TABLE.lines().map(line -> theirs(line.split(" = ", 2)).toList()).collect(Collectors.partitioningBy(row -> row.stream().allMatch(actions::covers)));
-List<String> effective = rows.getOrDefault(true, List.of()).stream().flatMap(List::stream).toList();
-return rows.getOrDefault(false, List.of()).stream().flatMap(row -> row.stream().filter(one -> actions.covers(one) && !effective.contains(one)).map(one -> one + ": it works only in a statement that allows all of " + row)).toList(); }
+    static List<String> withoutEffect(MinioActions actions) {
+        Map<Boolean, List<List<String>>> rows =
+                TABLE.lines()
+                        .map(line -> theirs(line.split(" = ", 2)).toList())
+                        .collect(
+                                Collectors.partitioningBy(
+                                        row -> row.stream().allMatch(actions::covers)));
+        List<String> effective =
+                rows.getOrDefault(true, List.of()).stream().flatMap(List::stream).toList();
+        return rows.getOrDefault(false, List.of()).stream()
+                .flatMap(row ->
+                        row.stream()
+                                .filter(one -> actions.covers(one) && !effective.contains(one))
+                                .map(one ->
+                                        one
+                                                + ": it works only in a statement that allows all of "
+                                                + row))
+                .toList();
+    }
 
-private static Stream<String> theirs(String[] row) { return Stream.of(row[1].split(" ", -1)).map("admin:"::concat); }
+    private static Stream<String> theirs(String[] row) {
+        return Stream.of(row[1].split(" ", -1)).map("admin:"::concat);
+    }
 
-private static Set<String> select(Predicate<Stream<String>> applies) {
+    private static Set<String> select(Predicate<Stream<String>> applies) {
         return TABLE.lines()
                 .map(line -> line.split(" = ", 2))
                 .filter(row -> applies.test(theirs(row)))

@@ -44,8 +44,8 @@ final class MinioStatement {
     private final MinioResources resources;
     private final List<MinioCondition> conditions;
 
-/** The losses so far by which the statement refuses what both its text and MinIO allow. */
-final List<String> refusals = new ArrayList<>();
+    /** The losses so far by which the statement refuses what both its text and MinIO allow. */
+    final List<String> refusals = new ArrayList<>();
 
     /**
      * Reads a statement.
@@ -195,7 +195,9 @@ final List<String> refusals = new ArrayList<>();
         for (MinioOperation operation : MinioOperation.ALL) {
             List<MinioCondition> affected = affected(operation, action);
             for (MinioCondition condition : affected) {
-                lose(!operation.seesNothing(), operation.name(),
+                lose(
+                        !operation.seesNothing(),
+                        operation.name(),
                         "its condition on %s sees another value in MinIO, so the stricter result applies"
                                 .formatted(condition.key()));
             }
@@ -285,9 +287,16 @@ final List<String> refusals = new ArrayList<>();
         }
         String reason = resources.reaches(action) ? difference(action) : null;
         if (reason != null) {
-            lose(allow, name, reason); } }
+            lose(allow, name, reason);
+        }
+    }
 
-private void lose(boolean refuses, String action, String reason) { onLoss.accept(action, reason); if (refuses) { refusals.add(action + ": " + reason); } }
+    private void lose(boolean refuses, String action, String reason) {
+        onLoss.accept(action, reason);
+        if (refuses) {
+            refusals.add(action + ": " + reason);
+        }
+    }
 
     /** Returns why no statement here can treat an action as MinIO does, or null if one can. */
     private @Nullable String difference(Action action) {
@@ -353,9 +362,11 @@ private void lose(boolean refuses, String action, String reason) { onLoss.accept
 
     /** Returns the Allow for the admin actions that the statement names. */
     List<ObjectNode> adminGrants() {
-        if (!allow || !actions.namesAdministration()) { return List.of(); }
-refusals.addAll(MinioAdminActions.withoutEffect(actions));
-return withoutResource(MinioAdminActions.allowed(actions));
+        if (!allow || !actions.namesAdministration()) {
+            return List.of();
+        }
+        refusals.addAll(MinioAdminActions.withoutEffect(actions));
+        return withoutResource(MinioAdminActions.allowed(actions));
     }
 
     private List<ObjectNode> withoutResource(Set<String> names) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /** Translates a policy from one of MinIO's clients, which no MinIO server has validated. Pure. */
 public final class SubmittedPolicy {
@@ -14,7 +13,8 @@ public final class SubmittedPolicy {
     /**
      * Returns the translation, including the admin actions.
      *
-     * @throws IllegalArgumentException if the policy is invalid, or would refuse what both its text and MinIO allow
+     * @throws IllegalArgumentException if the policy is invalid, or would refuse what both its text
+     *     and MinIO allow
      * @throws io.cyxcloud.s3.protocol.core.S3Exception MalformedPolicy
      */
     public static MinioPolicy translate(JsonNode policy, MinioCaller caller) {
@@ -32,11 +32,16 @@ public final class SubmittedPolicy {
         MinioPolicy s3 = MinioPolicy.translate(policy, caller);
         List<ObjectNode> statements = new ArrayList<>(s3.statements());
         for (JsonNode one : given) {
-var statement = new MinioStatement(one, caller, (_, _) -> {});
-var _ = statement.translate();
-statements.addAll(statement.adminGrants());
-if (!statement.refusals.isEmpty()) { throw new IllegalArgumentException("the policy would lose %s. Change it, or write one with AWS's meaning for 'cyxcloud user policy'".formatted(statement.refusals.getFirst())); } }
-return new MinioPolicy(List.copyOf(statements), s3.losses());
+            var statement = new MinioStatement(one, caller, (_, _) -> {});
+            var _ = statement.translate();
+            statements.addAll(statement.adminGrants());
+            if (!statement.refusals.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the policy would lose %s. Change it, or write one with AWS's meaning for 'cyxcloud user policy'"
+                                .formatted(statement.refusals.getFirst()));
+            }
+        }
+        return new MinioPolicy(List.copyOf(statements), s3.losses());
     }
 
     /** The translation skips what it does not know, so a misspelling could drop a restriction. */
