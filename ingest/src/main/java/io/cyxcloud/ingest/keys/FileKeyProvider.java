@@ -95,7 +95,8 @@ public final class FileKeyProvider implements KeyRing {
 
     @Override
     public KeyProvider named(String name, String context) {
-        var _ = keys().versionForWrapping(name, System.currentTimeMillis());
+        KeySet keys = keys().hasName(name) ? keys() : reloadIfChanged(); // it may be new
+        var _ = keys.versionForWrapping(name, System.currentTimeMillis());
         return new NamedKey(name, context);
     }
 

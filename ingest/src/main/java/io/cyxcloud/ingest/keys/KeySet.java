@@ -184,6 +184,10 @@ public final class KeySet {
         return byId.containsKey(id);
     }
 
+    boolean hasName(String name) {
+        return byName.containsKey(name);
+    }
+
     /**
      * Returns the version with this id. Throws {@code KEY} if it is not a version of the named key.
      */
