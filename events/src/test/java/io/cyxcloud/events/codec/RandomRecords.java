@@ -131,7 +131,7 @@ public final class RandomRecords {
             case "long", "java.lang.Long" -> number;
             case "double" -> number / 7.0;
             case "float" -> number / 7.0f;
-            case "boolean" -> random.nextBoolean();
+            case "boolean", "java.lang.Boolean" -> random.nextBoolean();
             default -> of(raw);
         };
     }
