@@ -15,6 +15,8 @@ import java.util.Objects;
  * @param attached names of the attached managed policies, sorted
  * @param groups names of the user's groups, sorted
  * @param sessionSecondsMax the longest session of a role
+ * @param source the MinIO policy that the document was translated from, only for display; empty for
+ *     none
  */
 public record EntityRow(
         Entity entity,
@@ -28,7 +30,8 @@ public record EntityRow(
         List<String> attached,
         List<String> groups,
         EntityLabels labels,
-        int sessionSecondsMax) {
+        int sessionSecondsMax,
+        String source) {
     public EntityRow {
         inline = List.copyOf(inline);
         attached = List.copyOf(attached);
@@ -38,6 +41,16 @@ public record EntityRow(
     /** Creates a row without policies or groups. */
     public static EntityRow of(
             Entity entity, String id, String description, String document, long createdMs) {
+        return of(entity, id, description, document, "", createdMs);
+    }
+
+    public static EntityRow of(
+            Entity entity,
+            String id,
+            String description,
+            String document,
+            String source,
+            long createdMs) {
         return new EntityRow(
                 entity,
                 id,
@@ -50,11 +63,12 @@ public record EntityRow(
                 List.of(),
                 List.of(),
                 EntityLabels.NONE,
-                IdentityLimits.ROLE_SECONDS_DEFAULT);
+                IdentityLimits.ROLE_SECONDS_DEFAULT,
+                source);
     }
 
     /** Returns a copy with a new document and the next version number. */
-    public EntityRow withDocument(String other, long atMs) {
+    public EntityRow withDocument(String other, String otherSource, long atMs) {
         return new EntityRow(
                 entity,
                 id,
@@ -67,7 +81,8 @@ public record EntityRow(
                 attached,
                 groups,
                 labels,
-                sessionSecondsMax);
+                sessionSecondsMax,
+                otherSource);
     }
 
     public EntityRow withInline(List<InlinePolicy> policies) {
@@ -95,7 +110,8 @@ public record EntityRow(
                 attached,
                 groups,
                 other,
-                sessionSecondsMax);
+                sessionSecondsMax,
+                source);
     }
 
     /** Returns a copy with the command's changes. */
@@ -112,7 +128,8 @@ public record EntityRow(
                 attached,
                 groups,
                 labels,
-                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax());
+                update.sessionSecondsMax() == 0 ? sessionSecondsMax : update.sessionSecondsMax(),
+                source);
     }
 
     public boolean hasNoPoliciesOrGroups() {
@@ -133,6 +150,7 @@ public record EntityRow(
                 managed,
                 memberships,
                 labels,
-                sessionSecondsMax);
+                sessionSecondsMax,
+                source);
     }
 }

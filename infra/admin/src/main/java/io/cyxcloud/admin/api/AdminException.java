@@ -15,6 +15,7 @@ public final class AdminException extends OperatorException {
     private static final long serialVersionUID = 1L;
 
     private final int status;
+    private boolean isDuplicate;
 
     /** Creates a rejection with an HTTP status. */
     public AdminException(int status, String message) {
@@ -40,6 +41,18 @@ public final class AdminException extends OperatorException {
 
     public static AdminException conflict(String message) {
         return new AdminException(409, message);
+    }
+
+    /** Returns the conflict for something to create that already exists. */
+    public static AdminException duplicate(String message) {
+        AdminException conflict = conflict(message);
+        conflict.isDuplicate = true;
+        return conflict;
+    }
+
+    /** Returns whether {@link #duplicate} created this in the current process. */
+    public boolean isDuplicate() {
+        return isDuplicate;
     }
 
     public static AdminException unavailable(String message) {

@@ -120,7 +120,7 @@ record Identities(AdminCluster cluster) {
         String detail = rejected.detail();
         return switch (rejected.reason()) {
             case ENTITY_ALREADY_EXISTS ->
-                    AdminException.conflict(
+                    AdminException.duplicate(
                             detail + ": choose another name, or use the existing one");
             case NO_SUCH_ENTITY ->
                     AdminException.notFound(

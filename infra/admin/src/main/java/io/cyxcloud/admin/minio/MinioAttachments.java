@@ -45,6 +45,7 @@ final class MinioAttachments {
                         ? apply(call, holder, names, List.of())
                         : apply(call, holder, List.of(), names);
         if (changed.isEmpty()) {
+            MinioAdmin.awaitEffect(call.identities::awaitCurrent);
             throw new MinioException(
                     400,
                     "XMinioAdminPolicyChangeAlreadyApplied",

@@ -27,7 +27,8 @@ class StoredDocumentsTest {
     private static Caller holder(JsonNode... policies) {
         return Accounts.member(
                 Stream.of(policies)
-                        .map(one -> IdentityPolicies.check(StoredDocuments.ofPolicy("p", one)))
+                        .map(one ->
+                                IdentityPolicies.check(StoredDocuments.ofPolicy(one).document()))
                         .flatMap(document ->
                                 MinioPolicy.elements(
                                         StoredDocuments.parse(document).path("Statement"))
@@ -43,6 +44,9 @@ class StoredDocumentsTest {
                 READ + ",'Condition':{'StringEqual':{'aws:Referer':'x'}}",
                 READ + ",'Condition':{'StringEquals':{'aws:principaltype':'User'}}",
                 READ + ",'Condition':{'StringEquals':{'jwt:groups':'x'}}",
+                READ + ",'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}",
+                "'Effect':'Allow','Action':'s3:GetObjectVersionAttributes','Resource':'*'",
+                "'Effect':'Allow','Action':'admin:DisableUser'",
                 "'Effect':'Allow','Action':'s3:GetObject'",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':[]",
                 "'Effect':'Allow','Action':'s3:GetObject','Resource':'arn:aws:s3:::b/${jwt:sub}'",
@@ -50,7 +54,7 @@ class StoredDocumentsTest {
                 "'Effect':'Deny','Action':'s3:GetObject','Resource':'arn:aws:s3::b/*'"
             })
     void rejectsAPolicyThatWouldChangeItsMeaning(String statement) {
-        assertThatThrownBy(() -> StoredDocuments.ofPolicy("p", policy(statement)))
+        assertThatThrownBy(() -> StoredDocuments.ofPolicy(policy(statement)))
                 .isInstanceOfSatisfying(
                         RuntimeException.class,
                         e ->
@@ -65,13 +69,17 @@ class StoredDocumentsTest {
                 READ + ",'Condition':{'IpAddress':{'aws:SourceIp':['10.0.0.0/8']}}",
                 "'Effect':'Allow','Action':'*','Resource':'*'",
                 "'Effect':'Allow','Action':'admin:Prometheus'",
+                "'Effect':'Allow','Action':['admin:DisableUser','admin:EnableUser']",
+                "'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::app-*'",
+                "'Effect':'Allow','Action':['s3:Get*','s3:List*'],'Resource':'*'",
+                "'Effect':'Deny','Action':['s3:GetObject','s3:ListBucket'],'Resource':'*'",
+                "'Effect':'Deny','Action':'s3:PutObject','Resource':'*','Condition':{'Null':{'s3:x-amz-server-side-encryption':'true'}}",
                 "'Effect':'Allow','Action':'s3:ListBucket','Resource':'arn:aws:s3:::b','Condition':{'StringLike':{'s3:prefix':'${aws:username}/*'}}"
             })
-    void showsAPolicyAsItWasSentUntilItIsEdited(String statement) {
-        String stored = IdentityPolicies.check(StoredDocuments.ofPolicy("p", policy(statement)));
+    void showsAPolicyAsItWasSent(String statement) {
+        var stored = StoredDocuments.ofPolicy(policy(statement));
+        assertThat(IdentityPolicies.check(stored.document())).doesNotContain("\"Id\"");
         assertThat(StoredDocuments.shown(List.of(stored))).isEqualTo(policy(statement));
-        assertThat(StoredDocuments.shown(List.of(stored.replaceFirst("Allow", "Deny"))).toString())
-                .contains("Deny");
     }
 
     @Test
@@ -106,7 +114,9 @@ class StoredDocumentsTest {
                 .filteredOn(text ->
                         StoredDocuments.inherits(
                                 StoredDocuments.ofKey(
-                                        "k", StoredDocuments.parse(text), MinioCaller.KEY_OF_USER)))
+                                                StoredDocuments.parse(text),
+                                                MinioCaller.KEY_OF_USER)
+                                        .document()))
                 .containsExactly("{}");
     }
 }
