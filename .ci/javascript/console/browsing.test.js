@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {fileURLToPath} from 'node:url';
-import {as, createBucket, createUser, eventually, root, s3, unique} from './harness.js';
+import {as, createBucket, createUser, eventually, iam, root, s3, unique} from './harness.js';
 
 const Bucket = await createBucket('browsing', {ObjectLockEnabledForBucket: true});
 const arn = `arn:aws:s3:::${Bucket}`;
@@ -131,6 +131,44 @@ test('admin actions are offered only on the resources that a policy names', asyn
         await tab.page.evaluate(async to => (await fetch(to)).status, 'api/v1/own-permissions?' + query),
         400,
       );
+  });
+});
+
+test('controls that need a second permission are offered only with it', async () => {
+  const [managed, own, other] = [await createUser('seen'), unique('own'), unique('other')];
+  for (const GroupName of [own, other]) await iam.createGroup({GroupName});
+  const user = await createUser('seen', [
+    allow(['s3:*', 'cyx:*'], [arn, arn + '/*']),
+    allow(['admin:ListSnapshots', 'admin:CreateSnapshot', 'admin:DeleteSnapshot', 'admin:ForkBucket'], '*'),
+    allow(['admin:PurgeObject', 'iam:List*', 'iam:CreateUser'], '*'),
+    allow(
+      ['iam:GetUser', 'iam:AddUserToGroup'],
+      [`arn:aws:iam::*:user/${managed.name}`, `arn:aws:iam::*:group/${own}`],
+    ),
+    {Effect: 'Deny', Action: ['admin:ListNotificationTargets', 'admin:ListPolicyTemplates'], Resource: '*'},
+    {Effect: 'Deny', Action: 's3:DeleteObject', Resource: arn + '/top.txt'},
+  ]);
+  await as(user, async tab => {
+    const assertFields = async (control, selector, expected) => {
+      await tab.click(control);
+      await tab.find('Cancel');
+      assert.deepEqual(await texts(tab, 'dialog ' + selector), expected);
+      await tab.click('Cancel');
+    };
+    await assertControls(tab, 'snapshots', {}, 'Take a snapshot, Set a schedule, Show snapshots');
+    await assertFields('Set a schedule', 'label', ['Interval in hours', 'Snapshots to keep']);
+    await tab.open('users', {search: 'seen-'});
+    assert.deepEqual(await texts(tab, 'tbody a'), [managed.name]);
+    await assertFields('Create user', 'label', ['User name']);
+    await tab.open('user', {name: managed.name});
+    await assertFields('Add to group', 'select', [own]);
+    await tab.open('bucket', {bucket: Bucket});
+    assert.deepEqual([await tab.has('Add CORS rule'), await tab.has('Add notification')], [true, false]);
+    await assertFields('Edit policy', 'select', []);
+    for (const key of ['top.txt', 'home/d']) {
+      await tab.open('history', {bucket: Bucket, key});
+      assert.equal(await tab.has('Purge'), key !== 'top.txt');
+    }
   });
 });
 

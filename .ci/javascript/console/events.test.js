@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {as, createUser, root, s3, unique} from './harness.js';
+import {as, createUser, eventually, root, s3, unique} from './harness.js';
 
 test('past events are found, and new ones appear', async () => {
   const Bucket = unique('events');
@@ -15,6 +16,22 @@ test('past events are found, and new ones appear', async () => {
     await tab.click('Pause');
     await tab.see('Paused.');
     await tab.checkAccessibility('events');
+  });
+});
+
+test('the events of a bucket name their user', async () => {
+  const Bucket = unique('named');
+  await s3.createBucket({Bucket});
+  await s3.putBucketTagging({Bucket, Tagging: {TagSet: [{Key: 'a', Value: 'b'}]}});
+  await s3.putBucketVersioning({Bucket, VersioningConfiguration: {Status: 'Enabled'}});
+  await s3.deleteBucket({Bucket});
+  await as(root, async tab => {
+    await tab.open('events', {bucket: Bucket});
+    await eventually(async () => {
+      const text = await tab.page.$eval('tbody', rows => rows.innerText);
+      for (const change of ['Created', 'Configured', 'RulesChanged', 'Deleted'])
+        assert.match(text, new RegExp(`root\\s+Bucket${change}`));
+    });
   });
 });
 

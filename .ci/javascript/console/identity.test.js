@@ -16,6 +16,7 @@ test('root creates a user, and changes its policies', async () => {
   await as(root, async tab => {
     await tab.open('users');
     await tab.click('Create user');
+    await tab.find('Separate tenant account');
     await tab.fill('User name', name);
     await tab.fill('Policy', 'read-only');
     await tab.fill('Limit to bucket', Bucket);

@@ -7,7 +7,9 @@ import {as, createBucket, createUser, eventually, root, s3, unique} from './harn
 
 test('root adds, tests, uses and removes a notification target', async context => {
   const received = [];
+  let isDown = false;
   const hook = createServer(async (request, response) => {
+    if (isDown) return response.writeHead(503, {connection: 'close'}).end();
     received.push({token: request.headers.authorization, ...(await json(request))});
     response.writeHead(received.length === 1 ? 401 : 200, {connection: 'close'}).end();
   });
@@ -38,6 +40,15 @@ test('root adds, tests, uses and removes a notification target', async context =
     await s3.putObject({Bucket, Key: 'k', Body: 'text'});
     await eventually(() => assert.equal(received.at(-1).Key, `${Bucket}/k`));
     assert.equal(received.at(-1).token, 'Bearer secret-token');
+
+    // The last event is delivered only after its bucket is gone.
+    isDown = true;
+    await s3.putObject({Bucket, Key: 'last', Body: 'text'});
+    for (const Key of ['k', 'last']) await s3.deleteObject({Bucket, Key});
+    await s3.deleteBucket({Bucket});
+    isDown = false;
+    await eventually(() => assert.equal(received.at(-1).Key, `${Bucket}/last`));
+    await s3.createBucket({Bucket});
 
     await tab.click('Remove', name);
     await tab.submit('Remove');

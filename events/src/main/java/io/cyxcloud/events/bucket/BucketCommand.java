@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RequestOrigin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +33,14 @@ public sealed interface BucketCommand {
             long atMs,
             boolean objectLock,
             long ownerBucketsMax,
-            List<InitialSetting> settings)
+            List<InitialSetting> settings,
+            RequestOrigin origin)
             implements BucketCommand {
         public CreateBucket {
             settings = List.copyOf(settings);
         }
 
-        /** Creates the command without object lock or a bucket limit. */
+        /** Creates the command without object lock, a bucket limit or an origin. */
         public CreateBucket(
                 CommandId commandId,
                 String name,
@@ -46,7 +48,17 @@ public sealed interface BucketCommand {
                 String owner,
                 String location,
                 long atMs) {
-            this(commandId, name, bucket, owner, location, atMs, false, 0, List.of());
+            this(
+                    commandId,
+                    name,
+                    bucket,
+                    owner,
+                    location,
+                    atMs,
+                    false,
+                    0,
+                    List.of(),
+                    RequestOrigin.UNKNOWN);
         }
     }
 
@@ -57,6 +69,8 @@ public sealed interface BucketCommand {
          * re-created under the same name.
          */
         BucketId bucket();
+
+        RequestOrigin origin();
     }
 
     /** Starts a bucket deletion, or supersedes an earlier deletion attempt. */
@@ -71,7 +85,12 @@ public sealed interface BucketCommand {
      *     forgotten. It is part of the command so that a replay does not depend on configuration
      */
     record FinishBucketDeletion(
-            CommandId commandId, String name, DeletionId deletion, long atMs, long historyFromMs)
+            CommandId commandId,
+            String name,
+            DeletionId deletion,
+            long atMs,
+            long historyFromMs,
+            RequestOrigin origin)
             implements BucketCommand {}
 
     /**
@@ -86,7 +105,8 @@ public sealed interface BucketCommand {
             BucketId bucket,
             DeletionId deletion,
             long ownerBucketsMax,
-            long atMs)
+            long atMs,
+            RequestOrigin origin)
             implements BucketCommand {}
 
     /** Cancels a bucket deletion because a partition is not empty or the attempt was abandoned. */
@@ -110,7 +130,8 @@ public sealed interface BucketCommand {
             long atMs,
             BucketId bucket,
             @Nullable CommandId expectedLastCommand,
-            List<String> indexKeys)
+            List<String> indexKeys,
+            RequestOrigin origin)
             implements ForExistingBucket {
         /** A policy of 20 KiB names fewer accounts. */
         public static final int INDEX_KEYS_MAX = 2_000;
@@ -121,7 +142,7 @@ public sealed interface BucketCommand {
             indexKeys = List.copyOf(indexKeys);
         }
 
-        /** Creates an unconditional command. */
+        /** Creates an unconditional command without an origin. */
         public ConfigureBucket(
                 CommandId commandId,
                 String name,
@@ -129,7 +150,16 @@ public sealed interface BucketCommand {
                 @Nullable Bytes document,
                 long atMs,
                 BucketId bucket) {
-            this(commandId, name, setting, document, atMs, bucket, null, List.of());
+            this(
+                    commandId,
+                    name,
+                    setting,
+                    document,
+                    atMs,
+                    bucket,
+                    null,
+                    List.of(),
+                    RequestOrigin.UNKNOWN);
         }
     }
 
@@ -142,7 +172,8 @@ public sealed interface BucketCommand {
             String name,
             BucketVersioning versioning,
             long atMs,
-            BucketId bucket)
+            BucketId bucket,
+            RequestOrigin origin)
             implements ForExistingBucket {}
 
     /** Permanently enables object lock and sets the default retention. Requires versioning. */
@@ -151,7 +182,8 @@ public sealed interface BucketCommand {
             String name,
             @Nullable DefaultRetention defaultRetention,
             long atMs,
-            BucketId bucket)
+            BucketId bucket,
+            RequestOrigin origin)
             implements ForExistingBucket {}
 
     /** Confirms that every object partition has applied this revision of the bucket rules. */

@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RequestOrigin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ public sealed interface BucketEvent {
             String owner,
             String location,
             long atMs,
-            boolean objectLock)
+            boolean objectLock,
+            RequestOrigin origin)
             implements BucketEvent {}
 
     record BucketDeletionStarted(
@@ -31,7 +33,12 @@ public sealed interface BucketEvent {
             implements BucketEvent {}
 
     record BucketDeleted(
-            CommandId commandId, String name, BucketId bucket, DeletionId deletion, long atMs)
+            CommandId commandId,
+            String name,
+            BucketId bucket,
+            DeletionId deletion,
+            long atMs,
+            RequestOrigin origin)
             implements BucketEvent {}
 
     /** A deleted bucket exists again. Its settings follow as events of the same command. */
@@ -44,7 +51,8 @@ public sealed interface BucketEvent {
             long createdMs,
             BucketRules rules,
             long accessChangedMs,
-            long atMs)
+            long atMs,
+            RequestOrigin origin)
             implements BucketEvent {}
 
     /**
@@ -60,7 +68,8 @@ public sealed interface BucketEvent {
             BucketSetting setting,
             @Nullable Bytes document,
             long atMs,
-            List<String> indexKeys)
+            List<String> indexKeys,
+            RequestOrigin origin)
             implements BucketEvent {
         public BucketConfigured {
             indexKeys = List.copyOf(indexKeys);
@@ -68,7 +77,12 @@ public sealed interface BucketEvent {
     }
 
     record BucketRulesChanged(
-            CommandId commandId, String name, BucketId bucket, BucketRules rules, long atMs)
+            CommandId commandId,
+            String name,
+            BucketId bucket,
+            BucketRules rules,
+            long atMs,
+            RequestOrigin origin)
             implements BucketEvent {}
 
     /** Every object partition has applied this revision of the bucket rules. */

@@ -54,6 +54,7 @@ public record ObjectNotification(
      */
     public static final String HEADER = "cyx-s3-event";
 
+    /** mc finds user metadata only under Go's spelling of header names. */
     private static final Pattern WORD_START = Pattern.compile("(?<![^-])[a-z]");
 
     /** Merges a version's stored headers and its user metadata, named as in MinIO's messages. */

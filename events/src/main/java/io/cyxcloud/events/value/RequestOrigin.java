@@ -1,8 +1,9 @@
 package io.cyxcloud.events.value;
 
 /**
- * The request or background task that caused a change to a key. The sender of a command states it,
- * and the command's events and notifications repeat it. No decision or state row depends on it.
+ * The request or background task that caused a change to a key or a bucket. The sender of a command
+ * states it, and the command's events and notifications repeat it. No decision or state row depends
+ * on it.
  *
  * @param bucketName empty for background work on the history of a deleted bucket
  * @param principal the signer's ARN, {@value #ANONYMOUS}, {@code operator:USER} or {@code

@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.api.Metadata;
@@ -93,6 +94,7 @@ public final class Accounts {
         if (statements.length > 0) {
             BucketRoutes.configure(
                     metadata,
+                    Caller.operator(),
                     BucketRoutes.require(metadata, name),
                     BucketSetting.POLICY,
                     Bytes.copyOf(document(statements).getBytes(UTF_8)));
@@ -125,7 +127,7 @@ public final class Accounts {
     }
 
     public DeletedBucket delete(BucketRow bucket) {
-        var _ = metadata.deleteBucket(bucket.name());
+        var _ = metadata.deleteBucket(bucket.name(), RequestOrigin.UNKNOWN);
         return metadata.deletedBucketsNamed(bucket.name()).stream()
                 .filter(one -> one.row().bucket().equals(bucket.bucket()))
                 .findFirst()

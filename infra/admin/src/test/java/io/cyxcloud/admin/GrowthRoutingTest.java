@@ -146,7 +146,12 @@ class GrowthRoutingTest {
             at.begin()
                     .execute(
                             new SetBucketVersioning(
-                                    id(), "b", BucketVersioning.ENABLED, 1, BUCKET));
+                                    id(),
+                                    "b",
+                                    BucketVersioning.ENABLED,
+                                    1,
+                                    BUCKET,
+                                    RequestOrigin.UNKNOWN));
             Metadata grown = at.finish();
             assertThat(KEYS).allMatch(key -> grown.find(BUCKET, key, null).versioned());
         });
@@ -175,7 +180,7 @@ class GrowthRoutingTest {
                             new UploadId(new UUID(0, 1)),
                             new ObjectTemplate(ObjectAttributes.DEFAULT, null, null),
                             1));
-            assertThat(at.begin().deleteBucket("b"))
+            assertThat(at.begin().deleteBucket("b", RequestOrigin.UNKNOWN))
                     .isEqualTo(new BucketRejected(Rejection.BUCKET_NOT_EMPTY, "b"));
             assertThat(new Clones(at.finish()).snapshot(BUCKET, "s", 0)).isNotNull();
         });

@@ -7,6 +7,7 @@ const QUERY_CHARS_MAX = 6000;
 
 export const HISTORY = ['s3:ListBucket', 's3:ListBucketVersions', 'cyx:ListBucketAsOf'];
 export const READ_PAST = ['s3:GetObject', 's3:GetObjectVersion', 'cyx:GetObjectAsOf'];
+export const RESTORE = [...READ_PAST, 's3:PutObject'];
 export const UNDELETE = ['s3:GetObject', 's3:PutObject'];
 
 /** Any of these puts something on a bucket's settings page. */

@@ -1,5 +1,5 @@
 // Components that all pages share: headings, tables, forms, dialogs and notices.
-import {el, every, explain, get, post, problem} from './page.js';
+import {can, el, every, explain, get, post, problem} from './page.js';
 
 const TOAST_MS = 6000;
 const UNDO_MS = 15_000;
@@ -290,12 +290,7 @@ export async function follow(started, container, signal) {
   const count = el('span', {class: 'quiet-text'});
   container.replaceChildren(
     bar,
-    el(
-      'div',
-      {class: 'row'},
-      count,
-      button('Stop', () => post('jobs/cancel', {id: started.id})),
-    ),
+    el('div', {class: 'row'}, count, can('cancelJob') && button('Stop', () => post('jobs/cancel', {id: started.id}))),
   );
   let job = started;
   try {

@@ -9,6 +9,7 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -489,7 +490,7 @@ class AccessIT {
         alice.putBucketPolicy(
                 b -> b.bucket("moved").policy(document(toAll("ListBucket", "moved"))));
         assertThat(status("GET", "/moved")).isEqualTo(200);
-        otherGateway.deleteBucket("moved");
+        otherGateway.deleteBucket("moved", RequestOrigin.UNKNOWN);
         otherGateway.execute(
                 new CreateBucket(
                         new CommandId(UUID.randomUUID()),

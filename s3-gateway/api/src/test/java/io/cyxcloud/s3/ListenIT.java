@@ -83,20 +83,38 @@ class ListenIT {
     }
 
     @Test
-    void endsWithThePermissionTheKeyOrTheBucket() throws Exception {
+    void endsWithThePermissionOrTheKey() throws Exception {
         grant(ALLOW);
         var all =
                 List.of(
                         listen("ann", "/one" + CREATED, 200),
-                        listen("tenant", "/own" + CREATED, 200),
-                        listen("CYXKEY", "/two" + CREATED, 200));
+                        listen("tenant", "/own" + CREATED, 200));
         gateway.setPolicies("ann", IdentityPolicies.NONE);
         gateway.credentials()
                 .put(Credential.user("tenant", "new", "b".repeat(64), "tenant", "tenant"));
-        gateway.client().deleteBucket(b -> b.bucket("two"));
         put("one", "k");
         put("own", "k");
         all.forEach(lines -> assertThat(lines).toIterable().allMatch(String::isBlank));
+    }
+
+    @Test
+    void deliversTheLastEventsOfADeletedBucketUnderItsPolicy() throws Exception {
+        grant(ALLOW);
+        String deny =
+                "{'Statement':[{'Effect':'Deny','Principal':'*','Action':'s3:ListBucket','Resource':'arn:aws:s3:::two'}]}";
+        gateway.client().putBucketPolicy(b -> b.bucket("two").policy(deny.replace('\'', '"')));
+        var all = List.of(listen("ann", "/one" + CREATED, 200), listen("ann", "/" + CREATED, 200));
+        Iterator<String> tenant = listen("tenant", "/" + CREATED, 200);
+
+        for (String name : List.of("two", "one")) {
+            BucketId id = id(name);
+            gateway.client().deleteBucket(b -> b.bucket(name));
+            feed.publish(EventType.OBJECT_CREATED_PUT, id, name, "last", 10);
+        }
+        put("own", "k");
+
+        all.forEach(lines -> assertThat(lines.next()).contains(":::one", "last"));
+        assertThat(tenant.next()).contains(":::own");
     }
 
     @Test

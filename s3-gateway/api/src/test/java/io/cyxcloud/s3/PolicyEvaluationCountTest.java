@@ -10,6 +10,7 @@ import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.dispatch.S3Dispatcher;
 import io.cyxcloud.s3.protocol.core.Addressing;
@@ -129,7 +130,7 @@ class PolicyEvaluationCountTest {
     @Test
     void aReadThatReachesARecreatedBucketIsEvaluatedAgain() throws IOException {
         evaluations("DELETE", "/open/k");
-        otherGateway.deleteBucket("open");
+        otherGateway.deleteBucket("open", RequestOrigin.UNKNOWN);
         createBucket(POLICY.replace("s3:*", "s3:PutObject"));
         evaluations(otherDispatcher, "PUT", "/open/k", Map.of("host", "localhost"), "secret");
         assertDenied("GET", "/open/k");

@@ -17,6 +17,7 @@ import io.cyxcloud.events.identity.InlinePolicy;
 import io.cyxcloud.events.identity.KeyLimits;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.SecretCipher;
@@ -258,7 +259,7 @@ class UsersIT {
         alice.createBucket(b -> b.bucket("moved"));
         assertThat(alice.listObjectsV2(b -> b.bucket("moved")).contents()).isEmpty();
         Metadata otherGateway = placement.metadata();
-        otherGateway.deleteBucket("moved");
+        otherGateway.deleteBucket("moved", RequestOrigin.UNKNOWN);
         otherGateway.execute(
                 new CreateBucket(
                         COMMAND, "moved", new BucketId(UUID.randomUUID()), "bob-id", "", 4));

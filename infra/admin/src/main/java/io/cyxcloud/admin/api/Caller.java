@@ -86,7 +86,7 @@ public record Caller(
         return stated == null || stated.isBlank() ? name() : stated + " (" + name() + ")";
     }
 
-    /** Returns the origin for the object commands that this request sends. */
+    /** Returns the origin for the commands that this request sends. */
     public RequestOrigin requestOrigin(String bucketName) {
         return new RequestOrigin(
                 bucketName,

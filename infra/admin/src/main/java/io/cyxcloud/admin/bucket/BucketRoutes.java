@@ -189,6 +189,7 @@ public final class BucketRoutes {
         if (!quota.equals(before)) {
             configure(
                     metadata,
+                    caller,
                     row,
                     BucketSetting.QUOTA,
                     quota.equals(Quota.NONE) ? null : QuotaDocument.of(quota));
@@ -213,7 +214,11 @@ public final class BucketRoutes {
 
     /** Stores a setting unconditionally, or removes it if the document is null. */
     public static void configure(
-            Metadata metadata, BucketRow bucket, BucketSetting setting, @Nullable Bytes document) {
+            Metadata metadata,
+            Caller caller,
+            BucketRow bucket,
+            BucketSetting setting,
+            @Nullable Bytes document) {
         var command =
                 new ConfigureBucket(
                         new CommandId(UUID.randomUUID()),
@@ -221,7 +226,10 @@ public final class BucketRoutes {
                         setting,
                         document,
                         System.currentTimeMillis(),
-                        bucket.bucket());
+                        bucket.bucket(),
+                        null,
+                        List.of(),
+                        caller.requestOrigin(bucket.name()));
         if (metadata.execute(command) instanceof BucketRejected rejected) {
             throw AdminException.conflict(
                     "cannot update the bucket %s: %s".formatted(bucket.name(), rejected.detail()));

@@ -54,6 +54,7 @@ public record EventSummary(String user, String action, String bucket, String key
     /** Summarizes an event, whose JSON form is {@code fields}. */
     static EventSummary of(Object event, JsonNode fields) {
         String type = event.getClass().getSimpleName();
+        String user = userName(fields.at("/origin/principal").asText());
         return switch (event) {
             case AccessRecord request ->
                     new EventSummary(
@@ -67,10 +68,10 @@ public record EventSummary(String user, String action, String bucket, String key
                                     request.denial()));
             case AuditEvent audit -> ofAudit(audit, parse(fields.path("request").asText()));
             case BucketEvent change ->
-                    new EventSummary("", type, change.name(), "", texts(fields, "setting"));
+                    new EventSummary(user, type, change.name(), "", texts(fields, "setting"));
             default ->
                     new EventSummary(
-                            userName(fields.at("/origin/principal").asText()),
+                            user,
                             type,
                             fields.at("/origin/bucketName").asText(),
                             texts(fields, "key"),

@@ -265,7 +265,8 @@ record UndeleteRoutes(AdminCluster cluster, Caller caller) {
                                         row.bucket(),
                                         deleted.deletion(),
                                         bucketLimit(row),
-                                        System.currentTimeMillis()));
+                                        System.currentTimeMillis(),
+                                        caller.requestOrigin(row.name())));
         return switch (reply) {
             case BucketReply.BucketDone done ->
                     started(start(done.row(), plan), plan, range, true, warnings);

@@ -8,7 +8,9 @@ import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.placement.api.row.BucketRow;
+import io.cyxcloud.s3.auth.RequiredPermission;
 import io.cyxcloud.s3.policy.core.Action;
+import io.cyxcloud.s3.policy.core.AdminActions;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
 import io.cyxcloud.s3.protocol.core.SnapshotAlias;
 import java.io.IOException;
@@ -38,7 +40,7 @@ public final class PermissionRoutes {
                             "admin:ListOwnPermissions",
                             PermissionQuery.class,
                             PermissionList.class,
-                            "Return the S3 actions and operation ids that the caller's policies do not exclude, for each name: `BUCKET`, `BUCKET/KEY`, `BUCKET/DIRECTORY/`, `BUCKET/PREFIX*`, `user:NAME`, `group:NAME`, `policy:NAME`, or `*` for a new bucket.")
+                            "Return the S3 actions and operation ids that the caller's policies do not exclude, for each name: `BUCKET`, `BUCKET/KEY`, `BUCKET/DIRECTORY/`, `BUCKET/PREFIX*`, `user:NAME`, `group:NAME`, `policy:NAME`, or `*` for a new bucket and `admin:CreateTenant`.")
                     .with(Endpoint.Access.OWN);
 
     /** A Deny of these actions also binds the endpoints for a user's own keys. */
@@ -83,7 +85,9 @@ public final class PermissionRoutes {
                             .formatted(ACTIONS_MAX, NAMES_MAX, NAME_CHARS_MAX));
         }
         for (String action : query.actions()) {
-            if (!endpoints.containsKey(action) && Action.named(action).isEmpty()) {
+            if (!endpoints.containsKey(action)
+                    && Action.named(action).isEmpty()
+                    && !action.equals(AdminActions.CREATE_TENANT)) {
                 throw AdminException.invalid(
                         "unknown action %s; expected one such as s3:GetObject or createSnapshot"
                                 .formatted(action));
@@ -100,7 +104,10 @@ public final class PermissionRoutes {
         String account = caller.credential().account();
         if (name.equals("*")) {
             S3Permissions created = S3Permissions.inNewBucket(cluster, caller, name, account, "");
-            return action -> Action.named(action).filter(created::offersInNewBucket).isPresent();
+            return action ->
+                    action.equals(AdminActions.CREATE_TENANT)
+                            ? caller.isAllowed(action, "*")
+                            : Action.named(action).filter(created::offersInNewBucket).isPresent();
         }
         String[] path = name.split("/", 2);
         if (path[0].contains(":")) {
@@ -117,7 +124,19 @@ public final class PermissionRoutes {
                                 bucket != null
                                         && (alias.snapshot() == null || readsSnapshot(one))
                                         && bucket.offers(one, key))
-                        .orElseGet(() -> mayCall(action, PolicyRequest.arn(name), owner));
+                        .orElseGet(() ->
+                                mayCall(action, PolicyRequest.arn(name), owner)
+                                        && !isDeniedPurge(action, bucket, key));
+    }
+
+    private static boolean isDeniedPurge(String id, @Nullable S3Permissions bucket, String key) {
+        return id.equals("purgeObject")
+                && bucket != null
+                && bucket.isDenied(
+                        List.of(
+                                RequiredPermission.onObject(Action.DELETE_OBJECT, key, null),
+                                RequiredPermission.onEveryVersion(
+                                        Action.DELETE_OBJECT_VERSION, key)));
     }
 
     private static boolean readsSnapshot(Action action) {

@@ -56,7 +56,7 @@ public final class ReplicationRoutes {
                 new Route<>(
                         ReplicationApi.REMOVE,
                         request -> PolicyRequest.arn(request.bucket()),
-                        (_, request) -> routes.remove(request.bucket())),
+                        (caller, request) -> routes.remove(caller, request.bucket())),
                 new Route<>(
                         ReplicationApi.RESYNC,
                         request -> PolicyRequest.arn(request.bucket()),
@@ -102,6 +102,7 @@ public final class ReplicationRoutes {
         if (destination.isEmpty() && !request.withoutRules()) {
             BucketRoutes.configure(
                     metadata,
+                    caller,
                     bucket,
                     BucketSetting.REPLICATION,
                     everything(request.targetBucket()));
@@ -166,13 +167,13 @@ public final class ReplicationRoutes {
         return Bytes.copyOf(xml.close().finish().getBytes(StandardCharsets.UTF_8));
     }
 
-    private None remove(String name) throws IOException, InterruptedException {
+    private None remove(Caller caller, String name) throws IOException, InterruptedException {
         BucketRow bucket = BucketRoutes.require(cluster.metadata(), name);
         JobRow job =
                 cluster.metadata()
                         .job(JobKind.REPLICATION.id(name))
                         .orElseThrow(() -> noTarget(name));
-        BucketRoutes.configure(cluster.metadata(), bucket, BucketSetting.REPLICATION, null);
+        BucketRoutes.configure(cluster.metadata(), caller, bucket, BucketSetting.REPLICATION, null);
         new JobStore(cluster.metadata()).remove(job.id());
         return None.VALUE;
     }

@@ -59,7 +59,7 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
         }
         // A collector drops a fork whose creator was paused for minutes.
         if (clones.of(source.bucket()).stream().noneMatch(one -> one.id().equals(id))) {
-            var _ = metadata.deleteBucket(name);
+            var _ = metadata.deleteBucket(name, caller.requestOrigin(name));
             throw AdminException.unavailable("the fork took too long; try again");
         }
     }
@@ -116,7 +116,8 @@ record ForkCreation(Metadata metadata, Credentials users, Caller caller, int buc
                         System.currentTimeMillis(),
                         false,
                         limit,
-                        settings);
+                        settings,
+                        caller.requestOrigin(name));
         // The fork gets the source's quota, which an old snapshot may exceed.
         Quota quota =
                 settings.stream()

@@ -1,5 +1,5 @@
 // Copies buckets from another S3 store.
-import {bytes, can, card, el, plural, post, refresh} from '../page.js';
+import {bytes, card, el, plural, post, refresh} from '../page.js';
 import {confirm, dialog, field, follow, input, select, table} from '../ui.js';
 
 export const MIB = 2 ** 20;
@@ -54,9 +54,12 @@ async function detach(bucket) {
 
 /** What the Jobs page shows for a migration. */
 export const MIGRATION = {
-  controls: ({state, result}, bucket, control) => [
+  controls: ({state, result}, bucket, control, may) => [
     control('Findings', () => dialog({title: bucket, wide: true, content: findingsOf(bucket, result.progress)})),
-    can('detachMigration') && result.readThrough && state === 'FINISHED' && control('Detach', () => detach(bucket)),
+    may('detachMigration', bucket) &&
+      result.readThrough &&
+      state === 'FINISHED' &&
+      control('Detach', () => detach(bucket)),
   ],
 };
 

@@ -1,5 +1,5 @@
 // Registers replication targets, and shows their recovery points.
-import {bytes, can, el, plural, post, refresh, time} from '../page.js';
+import {bytes, el, plural, post, refresh, time} from '../page.js';
 import {confirm, dialog, field, input} from '../ui.js';
 
 function recoveryPoint(one) {
@@ -32,8 +32,8 @@ export const REPLICATION = {
         ),
       ),
   ],
-  controls: (_job, bucket, control) => [
-    can('resyncReplication') &&
+  controls: (_job, bucket, control, may) => [
+    may('resyncReplication', bucket) &&
       control('Resync', () =>
         confirm({
           title: `Resynchronize ${bucket}?`,
@@ -42,7 +42,7 @@ export const REPLICATION = {
           submit: () => post('replication/resync', {bucket}).then(refresh),
         }),
       ),
-    can('removeReplicationTarget') &&
+    may('removeReplicationTarget', bucket) &&
       control('Remove', () =>
         confirm({
           title: `Stop replicating ${bucket}?`,

@@ -1,5 +1,5 @@
 // The bucket settings that are lists of rules: lifecycle, CORS and notifications.
-import {el, get, plural} from '../page.js';
+import {can, el, get, plural} from '../page.js';
 import {children, parse, s3, serialize, text, xml} from '../s3.js';
 import {actions, button, confirm, dialog, empty, field, input, select, table, toast} from '../ui.js';
 import {at, load, optional, save, words} from './documents.js';
@@ -109,6 +109,7 @@ export const NOTIFICATIONS = {
   root: 'NotificationConfiguration',
   noun: 'notification',
   keepsEmpty: true,
+  needs: 'listNotificationTargets',
   none: 'There are no notifications. Add one to send events to a webhook or a Kafka topic.',
   columns: [
     {title: 'Target', cell: rule => text(rule, 'Queue') || text(rule, 'Topic') || text(rule, 'CloudFunction')},
@@ -220,6 +221,6 @@ export async function rules(kind, bucket, reload, mayChange) {
   };
   return [
     list.length ? table(kind.noun + 's', [...kind.columns, controls], list) : empty(kind.none),
-    actions(button('Add ' + kind.noun, add), button('Edit as XML', edit)),
+    actions((!kind.needs || can(kind.needs)) && button('Add ' + kind.noun, add), button('Edit as XML', edit)),
   ];
 }

@@ -39,7 +39,7 @@ export async function settings(container, {bucket}, signal) {
   container.replaceChildren(
     heading(
       `Settings of ${bucket}`,
-      el('a', {class: 'button', href: href('objects', {bucket})}, 'Objects'),
+      may('s3:ListBucket') && el('a', {class: 'button', href: href('objects', {bucket})}, 'Objects'),
       may('listSnapshots') && el('a', {class: 'button', href: href('snapshots', {bucket})}, 'Snapshots'),
       may([...HISTORY, 'getHistoryDiff']) && el('a', {class: 'button', href: href('history', {bucket})}, 'History'),
     ),

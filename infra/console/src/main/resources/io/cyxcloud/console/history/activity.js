@@ -1,6 +1,7 @@
 // Shows when a prefix was changed and by whom, so that the user can find the moment before a mistake.
 import {chart, wholeNumber} from '../chart.js';
 import {el, get, plural, time} from '../page.js';
+import {nameIn, permissions, RESTORE} from '../permissions.js';
 import {actions, button, empty, lazy, table} from '../ui.js';
 
 const PAGES_PER_LOAD = 8;
@@ -36,10 +37,16 @@ export function activity(view, prefix) {
       startMs = page.nextToMs ?? firstMs;
       timeline.draw(...bars(bursts, startMs, nowMs));
     }
+    const rows = bursts.slice(0, rowCount);
+    const may = await permissions(
+      RESTORE,
+      rows.map(burst => nameIn(bucket, scopeOf(prefix, burst))),
+      signal,
+    );
     const partial = startMs > firstMs;
     return [
       bursts.length
-        ? table('Activity', columns(view, prefix), bursts.slice(0, rowCount))
+        ? table('Activity', columns(view, prefix, may), rows)
         : empty('Nothing was written or deleted in this period.'),
       actions(
         (partial || bursts.length > rowCount) && button('Show earlier activity', list.reload),
@@ -75,13 +82,15 @@ function bars(bursts, startMs, endMs) {
 const describe = burst =>
   `${burst.deletion ? 'deleted' : 'wrote'} ${burst.count === 1 ? burst.firstKey : plural(burst.count, 'object')}`;
 
+const scopeOf = (prefix, burst) => (burst.count === 1 ? {key: burst.firstKey} : {prefix});
+
 /** Undoing a deletion must not remove what was written since, and one key's row concerns only that key. */
 function undo(view, prefix, burst) {
-  const scope = burst.count === 1 ? {key: burst.firstKey} : {prefix};
+  const scope = scopeOf(prefix, burst);
   return burst.deletion ? view.undelete(scope, burst.firstMs) : view.restore(scope, burst.firstMs - 1);
 }
 
-const columns = (view, prefix) => [
+const columns = (view, prefix, may) => [
   {title: 'Time', cell: burst => time(burst.firstMs)},
   {title: 'By', cell: burst => burst.principal.replace(/^arn:([^:]*:){4}(user\/)?/, '') || 'another user'},
   {
@@ -97,7 +106,9 @@ const columns = (view, prefix) => [
     cell: burst =>
       actions(
         button('Compare', () => view.compare(burst.firstMs - 1, burst.lastMs)),
-        view.mayRestore && button('Restore to before', () => undo(view, prefix, burst)),
+        view.mayRestore &&
+          may(RESTORE, nameIn(view.bucket, scopeOf(prefix, burst))) &&
+          button('Restore to before', () => undo(view, prefix, burst)),
       ),
   },
 ];

@@ -1,6 +1,6 @@
 // The history of a prefix or of one key: changes between two moments, and restores.
 import {bytes, card, el, get, go, href, plural, post, refresh, time} from '../page.js';
-import {HISTORY, nameIn, permissions, READ_PAST, withPermissions} from '../permissions.js';
+import {HISTORY, nameIn, permissions, READ_PAST, RESTORE, withPermissions} from '../permissions.js';
 import {children, child, s3Url, s3Xml, text} from '../s3.js';
 import {actions, button, confirm, dialog, field, follow, form, heading, input, lazy, styleSheet, toast} from '../ui.js';
 import {activity} from './activity.js';
@@ -8,7 +8,6 @@ import {purge} from './purges.js';
 import {paged, steps} from './tables.js';
 
 const BADGES = {added: 'healthy', changed: 'degraded', deleted: 'unavailable'};
-export const RESTORE = [...READ_PAST, 's3:PutObject'];
 const BUCKET_LINKS_MAX = 30;
 /** The window's start moves on while the page is open. */
 const MARGIN_MS = 60_000;
@@ -38,9 +37,10 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
   );
   if (!bucket) {
     const names = buckets.slice(0, BUCKET_LINKS_MAX).map(one => text(one, 'Name'));
-    const inBucket = await permissions(HISTORY, names, signal);
+    const needed = [...HISTORY, 'getHistoryDiff'];
+    const inBucket = await permissions(needed, names, signal);
     const links = names
-      .filter(name => inBucket(HISTORY, name))
+      .filter(name => inBucket(needed, name))
       .map(name => el('a', {class: 'button', href: href('history', {bucket: name})}, name));
     return container.replaceChildren(
       heading('History'),

@@ -72,7 +72,7 @@ function controls(job, may) {
       can('updateJob') && kind && job.kind !== 'SCHEDULE' && control('Limit', () => limit(job, kind.inBytes)),
       can('cancelJob') && !kind?.continuous && control('Stop', () => stop(job)),
     ],
-    kind?.controls?.(job, bucketOf(job), control),
+    kind?.controls?.(job, bucketOf(job), control, may),
   );
 }
 
@@ -89,7 +89,7 @@ export function jobs(container, {prefix, after}, signal) {
   const list = live(async () => {
     const page = await get('jobs', {prefix, after}, signal);
     const guarded = page.jobs.filter(job => needsOf(job).length);
-    const may = await permissions(guarded.map(needsOf), guarded.map(bucketOf), signal);
+    const may = await permissions([...guarded.map(needsOf), 'removeReplicationTarget'], guarded.map(bucketOf), signal);
     return page.jobs.length
       ? [
           table('Jobs', columns(may), page.jobs),

@@ -1,11 +1,21 @@
 // The snapshots and forks of a bucket.
 import {bytes, card, el, get, go, href, number, plural, post, refresh, time} from '../page.js';
-import {HISTORY, permissions, READ_PAST} from '../permissions.js';
+import {HISTORY, permissions, READ_PAST, RESTORE} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, form, heading, input, lazy, styleSheet, table} from '../ui.js';
-import {differences, RESTORE, restore} from './history.js';
+import {differences, restore} from './history.js';
 
-const FORK = ['forkBucket', ...HISTORY, ...READ_PAST];
-const ACTIONS = [FORK, RESTORE, 'createSnapshot', 'deleteSnapshot', 'lockSnapshot', 'getHistoryDiff', 'restoreHistory'];
+const FORK = ['forkBucket', ...HISTORY, ...READ_PAST, 's3:GetObjectTagging', 's3:GetObjectAnnotation'];
+const ACTIONS = [
+  FORK,
+  RESTORE,
+  's3:CreateBucket',
+  'createSnapshot',
+  'deleteSnapshot',
+  'lockSnapshot',
+  'getHistoryDiff',
+  'restoreHistory',
+];
+const mayFork = may => may(FORK) && may('s3:CreateBucket', '*');
 
 export async function snapshots(container, {bucket}, signal) {
   await styleSheet('history/history.css');
@@ -29,13 +39,13 @@ export async function snapshots(container, {bucket}, signal) {
   }
   const [{entries, schedule}, may] = await Promise.all([
     get('snapshots', {bucket}, signal),
-    permissions(ACTIONS, [bucket], signal),
+    permissions(ACTIONS, [bucket, '*'], signal),
   ]);
   const progress = el('div');
   container.replaceChildren(
     heading(
       `Snapshots of ${bucket}`,
-      may(FORK) && button('Fork the bucket', () => fork(bucket)),
+      mayFork(may) && button('Fork the bucket', () => fork(bucket)),
       may('createSnapshot') && button('Take a snapshot', () => create(bucket), {class: 'primary'}),
     ),
     el(
@@ -83,7 +93,7 @@ function controls(snapshot, locked, may, progress, signal) {
     control(['restoreHistory', ...HISTORY, ...RESTORE], 'Restore', () =>
       restore({bucket: snapshot.bucket, to: snapshot.name}, snapshot.name, progress, signal),
     ),
-    control(FORK, 'Fork', () => fork(snapshot.bucket, snapshot.name)),
+    mayFork(may) && control(FORK, 'Fork', () => fork(snapshot.bucket, snapshot.name)),
     control('lockSnapshot', 'Lock', () => lock(snapshot)),
     !locked &&
       control('deleteSnapshot', 'Delete', () =>
@@ -152,7 +162,7 @@ function scheduleCard(bucket, may, schedule) {
         save({
           everyMinutes: Math.round(values.every * 60),
           keep: Number(values.keep),
-          lockMinutes: Math.round(values.lock * 60),
+          lockMinutes: Math.round((values.lock ?? 0) * 60),
         }),
       content: [
         field('Interval in hours', hours('every', schedule?.everyMinutes ?? 1440)),
@@ -161,7 +171,7 @@ function scheduleCard(bucket, may, schedule) {
           input('keep', {type: 'number', min: 1, max: 400, required: true, value: schedule?.keep ?? 30}),
           'Older scheduled snapshots are deleted.',
         ),
-        field('Lock in hours', hours('lock', schedule?.lockMinutes ?? 0), '0 is no lock.'),
+        may('lockSnapshot') && field('Lock in hours', hours('lock', schedule?.lockMinutes ?? 0), '0 is no lock.'),
       ],
     });
   return card(
@@ -174,6 +184,9 @@ function scheduleCard(bucket, may, schedule) {
         : 'None.',
     ),
     may(['createSnapshot', 'deleteSnapshot']) &&
-      actions(button('Set a schedule', edit), schedule && button('Remove the schedule', () => save(undefined))),
+      actions(
+        (!schedule?.lockMinutes || may('lockSnapshot')) && button('Set a schedule', edit),
+        schedule && button('Remove the schedule', () => save(undefined)),
+      ),
   );
 }

@@ -1,6 +1,6 @@
 // Lists deleted keys and buckets, and brings them back. Nothing here removes or overwrites anything.
 import {visible} from '../objects/names.js';
-import {bytes, can, card, el, get, href, localTime, plural, post, refresh, time} from '../page.js';
+import {bytes, card, el, get, href, localTime, plural, post, refresh, time} from '../page.js';
 import {permissions, UNDELETE, withPermissions} from '../permissions.js';
 import {button, dialog, follow, lazy, toast} from '../ui.js';
 import {paged, steps} from './tables.js';
@@ -80,10 +80,18 @@ export function deletedBuckets(prefix, signal) {
       title: 'Actions',
       unseen: true,
       right: true,
-      cell: row => can('undelete') && action(row.name, {bucket: row.name, bucketId: row.id}),
+      cell: row => row.undeletable && action(row.name, {bucket: row.name, bucketId: row.id}),
     },
   ];
-  const load = after => get('history/deleted-buckets', {prefix, after}, signal).then(page => [page.buckets, page.next]);
+  const load = async after => {
+    const {buckets, next} = await get('history/deleted-buckets', {prefix, after}, signal);
+    const may = await permissions(
+      ['undelete'],
+      buckets.map(row => row.name),
+      signal,
+    );
+    return [buckets.map(row => ({...row, undeletable: may('undelete', row.name)})), next];
+  };
   return card(
     'Deleted',
     lazy(() => paged(columns, load, {label: 'Deleted buckets', none: 'There is no bucket that you can undelete.'})),

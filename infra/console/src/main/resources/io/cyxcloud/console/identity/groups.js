@@ -18,6 +18,16 @@ export const removeMember = (group, user, may) =>
     {class: 'danger'},
   );
 
+/** Resolves to a function that links each of these users whom the caller may see. */
+export async function userLinks(names, signal) {
+  const may = await permissions(
+    ['getUser'],
+    names.map(name => 'user:' + name),
+    signal,
+  );
+  return name => (may('getUser', 'user:' + name) ? el('a', {href: href('user', {name})}, name) : name);
+}
+
 export function statusButton(kind, name, {disabled}) {
   const action = disabled ? 'Enable' : 'Disable';
   const subject = kind === 'user' ? "The user's keys and sessions" : "The group's Allow statements";
@@ -87,7 +97,7 @@ export async function group(container, {name}, signal) {
     ? table(
         'Members',
         [
-          {title: 'User', cell: user => (can('getUser') ? el('a', {href: href('user', {name: user})}, user) : user)},
+          {title: 'User', cell: await userLinks(row.members, signal)},
           {title: 'Actions', unseen: true, right: true, cell: user => actions(removeMember(name, user, may))},
         ],
         row.members,

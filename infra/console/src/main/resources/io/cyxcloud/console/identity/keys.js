@@ -1,5 +1,5 @@
 // Access keys: the signed-in user's own, and those of any user.
-import {can, card, el, get, post, session, time} from '../page.js';
+import {card, el, get, post, session, time} from '../page.js';
 import {permissions} from '../permissions.js';
 import {actions, button, confirm, copyable, dialog, empty, field, heading, input, lazy, table} from '../ui.js';
 
@@ -74,7 +74,7 @@ export function keyList(name) {
   const changing = work => async () => (await work()) && list.reload();
   const controls = key =>
     actions(
-      key.restricted && can('getAccessKeyPolicy') && button('Show policy', () => showPolicy(key)),
+      key.restricted && permitted('getAccessKeyPolicy') && button('Show policy', () => showPolicy(key)),
       may('update') &&
         (key.status === 'ACTIVE'
           ? button(
@@ -99,7 +99,10 @@ export function keyList(name) {
   });
   const list = lazy(async () => {
     const {keys} = await get(path, {name});
-    permitted = await permissions(['create', 'update', 'delete'].map(endpoint), ['user:' + (name ?? session.name)]);
+    permitted = await permissions(
+      [['create', 'update', 'delete'].map(endpoint), 'getAccessKeyPolicy'],
+      ['user:' + (name ?? session.name)],
+    );
     return el(
       'div',
       {},

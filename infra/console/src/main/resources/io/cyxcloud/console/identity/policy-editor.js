@@ -52,7 +52,7 @@ export function pretty(text) {
  */
 export async function policyEditor({kind, bucket, text = ''}) {
   const [{templates}] = await Promise.all([
-    get('policies/templates', {bucketPolicy: kind === 'bucket', bucket}),
+    can('listPolicyTemplates') ? get('policies/templates', {bucketPolicy: kind === 'bucket', bucket}) : {templates: []},
     load(),
   ]);
   const host = el('div', {class: 'policy-text'});
@@ -73,6 +73,7 @@ export async function policyEditor({kind, bucket, text = ''}) {
   async function validate() {
     const document = editor.getValue();
     JSON.parse(document); // The browser's message has the position of a syntax error.
+    if (!can('validatePolicy')) return document; // Saving validates it too.
     const {problem} = await post('policies/validate', {document, bucket: kind === 'bucket' ? bucket : null});
     if (problem) throw new Error(problem);
     return document;
@@ -83,7 +84,7 @@ export async function policyEditor({kind, bucket, text = ''}) {
     clearTimeout(timer);
     status.textContent = '';
     const typed = editor.getValue();
-    if (!typed.trim()) return;
+    if (!typed.trim() || !can('validatePolicy')) return;
     timer = setTimeout(async () => {
       const [text, style] = await validate().then(
         () => ['The policy is valid.', 'quiet-text'],
@@ -101,7 +102,7 @@ export async function policyEditor({kind, bucket, text = ''}) {
   const element = el(
     'div',
     {},
-    field('Template', choice, 'Replaces the text below. Adjust the names in it.'),
+    templates.length > 0 && field('Template', choice, 'Replaces the text below. Adjust the names in it.'),
     host,
     status,
     can('checkAccess') && el('details', {}, el('summary', {}, 'Can a user do this?'), accessCheck({bucket})),

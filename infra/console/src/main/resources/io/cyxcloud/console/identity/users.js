@@ -17,7 +17,7 @@ import {
   table,
   toast,
 } from '../ui.js';
-import {removeMember, statusButton} from './groups.js';
+import {removeMember, statusButton, userLinks} from './groups.js';
 import {keyList, showKey} from './keys.js';
 import {chosenPolicy, heldPolicies, policyFields} from './policies.js';
 import {accessCheck} from './policy-editor.js';
@@ -27,16 +27,18 @@ const GIB = 2 ** 30;
 const account = row => (row.tenant ? 'Tenant' : 'Root') + (row.disabled ? ' (user disabled)' : '');
 
 async function create() {
+  const may = await permissions(['admin:CreateTenant'], ['*']);
   const values = await dialog({
     title: 'Create a user',
     action: 'Create',
     content: [
       field('User name', input('name', {required: true}), 'Up to 64 letters, digits or any of +=,.@_-'),
-      field(
-        'Separate tenant account',
-        input('tenant', {type: 'checkbox'}),
-        'A tenant creates and owns buckets. Any other user can do only what a policy allows.',
-      ),
+      may('admin:CreateTenant') &&
+        field(
+          'Separate tenant account',
+          input('tenant', {type: 'checkbox'}),
+          'A tenant creates and owns buckets. Any other user can do only what a policy allows.',
+        ),
       can('attachUserPolicy') && (await policyFields(true)),
       can('createAccessKey') && field('Generate an access key', input('key', {type: 'checkbox', checked: true})),
     ],
@@ -50,11 +52,15 @@ async function create() {
   } catch (failure) {
     toast(new Error(`Created ${name}, but ${failure.message}`));
   }
-  go('user', {name});
+  go(can('getUser') ? 'user' : 'users', {name});
 }
 
 export async function users(container, {search = '', after}, signal) {
   const page = await get('users', {search, after, limit: PAGE_SIZE}, signal);
+  const link = await userLinks(
+    page.users.map(row => row.name),
+    signal,
+  );
   const names = list => (list ? list.join(', ') : 'Hidden');
   container.replaceChildren(
     heading('Users', can('createUser') && button('Create user', create, {class: 'primary'})),
@@ -70,10 +76,7 @@ export async function users(container, {search = '', after}, signal) {
         ? table(
             'Users',
             [
-              {
-                title: 'Name',
-                cell: row => (can('getUser') ? el('a', {href: href('user', {name: row.name})}, row.name) : row.name),
-              },
+              {title: 'Name', cell: row => link(row.name)},
               {title: 'Account', cell: account},
               {title: 'Attached policies', cell: row => names(row.policies)},
               {title: 'Groups', cell: row => names(row.groups)},
@@ -127,8 +130,13 @@ function quotaCard({name, quota}, may) {
 
 function groupsCard({name, groups}, may) {
   const join = async () => {
-    const others = (await get('groups')).groups.map(one => one.group).filter(one => !groups.includes(one));
-    if (!others.length) throw new Error('There is no other group. Create one on the Groups page.');
+    const all = (await get('groups')).groups.map(one => one.group).filter(one => !groups.includes(one));
+    const inGroup = await permissions(
+      ['addUserToGroup'],
+      all.map(one => 'group:' + one),
+    );
+    const others = all.filter(one => inGroup('addUserToGroup', 'group:' + one));
+    if (!others.length) throw new Error('There is no other group to which you may add users.');
     const submit = ({group}) => post('groups/add', {group, user: name});
     if (
       await dialog({title: 'Add to a group', action: 'Add', content: field('Group', select('group', others)), submit})
@@ -167,7 +175,7 @@ export async function user(container, {name}, signal) {
       text: "The user must have no access keys, policies or groups. A tenant's buckets remain.",
       action: 'Delete',
       submit: () => post('users/delete', {name}),
-    })) && go('users');
+    })) && go(can('listUsers') ? 'users' : 'buckets');
   container.replaceChildren(
     heading(
       'User ' + name,

@@ -31,6 +31,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.testkit.cluster.SharedBroker;
@@ -189,7 +190,14 @@ class SettlementIT {
 
     private static BucketCreated created() {
         return new BucketCreated(
-                new CommandId(ID), "metered", new BucketId(ID), "owner", "", 0, false);
+                new CommandId(ID),
+                "metered",
+                new BucketId(ID),
+                "owner",
+                "",
+                0,
+                false,
+                RequestOrigin.UNKNOWN);
     }
 
     private static AccessRecord request() {

@@ -175,7 +175,14 @@ class ArchiveIT {
                 1,
                 _ ->
                         new BucketCreated(
-                                new CommandId(new UUID(3, 3)), "b", BUCKET, "owner", "", 1, false));
+                                new CommandId(new UUID(3, 3)),
+                                "b",
+                                BUCKET,
+                                "owner",
+                                "",
+                                1,
+                                false,
+                                RequestOrigin.UNKNOWN));
         Day today = Day.of(System.currentTimeMillis());
         assertUsage(today.plus(1));
         assertThat(usage(today.plus(-2)).lines()).isEmpty();

@@ -14,6 +14,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
@@ -140,7 +141,7 @@ public interface Metadata extends AutoCloseable {
      * NO_SUCH_BUCKET}, {@code BUCKET_NOT_EMPTY}, or {@code DELETION_SUPERSEDED} if another deletion
      * is in progress.
      */
-    BucketReply deleteBucket(String name);
+    BucketReply deleteBucket(String name, RequestOrigin origin);
 
     /**
      * Returns the buckets that were deleted within the history window and whose names have a

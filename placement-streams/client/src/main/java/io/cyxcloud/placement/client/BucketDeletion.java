@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
@@ -51,7 +52,7 @@ final class BucketDeletion {
     }
 
     /** Takes the start of the history window in Unix ms. */
-    BucketReply delete(String name, long historyFromMs, Deadline deadline) {
+    BucketReply delete(String name, RequestOrigin origin, long historyFromMs, Deadline deadline) {
         DeletionId deletion = new DeletionId(UUID.randomUUID());
         BucketReply started =
                 commands.execute(
@@ -59,7 +60,7 @@ final class BucketDeletion {
         return switch (started) {
             case BucketRejected rejected -> rejected;
             case BucketDone(var row) ->
-                    decide(name, row.bucket(), deletion, historyFromMs, deadline);
+                    decide(name, origin, row.bucket(), deletion, historyFromMs, deadline);
         };
     }
 
@@ -76,13 +77,15 @@ final class BucketDeletion {
                                     bucket.row().name(),
                                     bucket.deletion(),
                                     clock.millis(),
-                                    historyFromMs),
+                                    historyFromMs,
+                                    RequestOrigin.UNKNOWN),
                             deadline);
         }
     }
 
     private BucketReply decide(
             String name,
+            RequestOrigin origin,
             BucketId bucket,
             DeletionId deletion,
             long historyFromMs,
@@ -96,7 +99,7 @@ final class BucketDeletion {
         if (allResponded && empty) {
             return commands.execute(
                     new FinishBucketDeletion(
-                            newId(), name, deletion, clock.millis(), historyFromMs),
+                            newId(), name, deletion, clock.millis(), historyFromMs, origin),
                     deadline);
         }
         BucketReply cancelled =

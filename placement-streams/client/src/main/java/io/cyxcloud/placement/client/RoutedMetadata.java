@@ -15,6 +15,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
@@ -267,7 +268,7 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public BucketReply deleteBucket(String name) {
+    public BucketReply deleteBucket(String name, RequestOrigin origin) {
         Deadline until = Deadline.in(deadline);
         try {
             Optional<BucketRow> row = buckets.find(name, until);
@@ -277,7 +278,7 @@ public final class RoutedMetadata implements Metadata {
             if (hasVersions(row.get().bucket(), until)) { // avoids fencing writers unnecessarily
                 return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
             }
-            return deletion.delete(name, history().fromMs(), until);
+            return deletion.delete(name, origin, history().fromMs(), until);
         } finally {
             buckets.invalidate(name);
         }

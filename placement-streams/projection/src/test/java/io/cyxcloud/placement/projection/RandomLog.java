@@ -46,6 +46,7 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.client.RoutedMetadata;
@@ -227,13 +228,25 @@ final class RandomLog {
                             Topics.BUCKET_EVENTS,
                             0,
                             new BucketCreated(
-                                    Given.command(number), "b", bucket, "me", "", timeMs, true));
+                                    Given.command(number),
+                                    "b",
+                                    bucket,
+                                    "me",
+                                    "",
+                                    timeMs,
+                                    true,
+                                    RequestOrigin.UNKNOWN));
             case 1 ->
                     add(
                             Topics.BUCKET_EVENTS,
                             0,
                             new BucketDeleted(
-                                    Given.command(number), "b", bucket, Given.deletion(1), timeMs));
+                                    Given.command(number),
+                                    "b",
+                                    bucket,
+                                    Given.deletion(1),
+                                    timeMs,
+                                    RequestOrigin.UNKNOWN));
             case 2 ->
                     add(
                             Topics.IDENTITY_EVENTS,

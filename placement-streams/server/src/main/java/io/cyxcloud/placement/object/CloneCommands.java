@@ -92,7 +92,7 @@ record CloneCommands(Rows rows, ObjectTables tables) {
         if (command instanceof ForKey write) {
             sharing(effects).retain(write, before, events);
         }
-        effects.apply(command, before, events);
+        effects.applyDecision(command, before, events);
         if (command instanceof ForKey write && !clones.of(write.bucket()).clones().isEmpty()) {
             Set<VersionId> deleted = before.objectsMissingFrom(ObjectFold.apply(before, events));
             if (!deleted.isEmpty()) {

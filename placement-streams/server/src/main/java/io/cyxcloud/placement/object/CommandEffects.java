@@ -15,11 +15,14 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.placement.object.core.NotificationDeriver;
 import io.cyxcloud.placement.object.core.ObjectFold;
 import io.cyxcloud.placement.object.core.ObjectState;
 import io.cyxcloud.placement.object.core.StreamReferences;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Applies the events of one command to the tables, and collects them. A command for a bucket with
@@ -32,6 +35,7 @@ final class CommandEffects {
     private final StreamReferences.CommandPosition position;
     private final List<ObjectEvent> events = new ArrayList<>();
     private final List<StreamEvent> streamEvents = new ArrayList<>();
+    private final Map<Integer, String> listenerHeaders = new HashMap<>();
 
     CommandEffects(ObjectTables tables, int partition, long offsetBase, CommandTimestamp at) {
         this.offsetBase = offsetBase;
@@ -68,6 +72,22 @@ final class CommandEffects {
     void addInheritedSize(BucketId fork, StoredSize change) {
         tables.sizes().addInherited(fork, change);
         addSharedSize(fork, change);
+    }
+
+    /** Returns the headers for listeners, by index in {@link #events}. */
+    Map<Integer, String> listenerHeaders() {
+        return listenerHeaders;
+    }
+
+    /** Applies the command's own events. Listeners see only these, not the effects on clones. */
+    void applyDecision(ObjectCommand command, ObjectState before, List<ObjectEvent> decided) {
+        for (int i = 0; i < decided.size() && command instanceof ForKey write; i++) {
+            String header = NotificationDeriver.header(before, write, decided.get(i));
+            if (header != null) {
+                listenerHeaders.put(events.size() + i, header);
+            }
+        }
+        apply(command, before, decided);
     }
 
     /** Applies events to the state that they were decided on. */
@@ -132,7 +152,7 @@ final class CommandEffects {
     }
 
     /** The log has inline bytes once, in the command that the event names. */
-    public static ObjectEvent withoutInlineBytes(ObjectEvent event) {
+    private static ObjectEvent withoutInlineBytes(ObjectEvent event) {
         if (event instanceof ObjectCommitted e && e.version().body() instanceof Inline inline) {
             return new ObjectCommitted(
                     e.commandId(),

@@ -52,10 +52,10 @@ import io.cyxcloud.placement.runtime.Output;
 import io.cyxcloud.placement.runtime.OutputTopic;
 import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.runtime.core.Decision;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.streams.processor.Cancellable;
 import org.jspecify.annotations.Nullable;
@@ -404,11 +404,13 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
     private List<Output> outputs(Decided decided) {
         List<Output> outputs =
                 new ArrayList<>(streamEvents(decided.effects().streamEvents(), decided.at()));
-        List<Output> events =
-                EVENTS.events(decided.effects().events(), decided.at(), eventPartition());
-        outputs.addAll(events);
+        outputs.addAll(
+                EVENTS.events(
+                        decided.effects().events(),
+                        decided.at(),
+                        eventPartition(),
+                        decided.effects().listenerHeaders()));
         if (decided.command() instanceof ForKey command) {
-            markForListeners(events, command, decided);
             outputs.addAll(notifications(command, decided));
         }
         long timeMs = decided.clock().timeMs();
@@ -424,23 +426,6 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
             outputs.addAll(trims(decided, Math.min(purge.backedUpMs(), timeMs)));
         }
         return outputs;
-    }
-
-    /**
-     * Only the decided events are marked. Clients do not see the effects on snapshots and forks.
-     */
-    private static void markForListeners(List<Output> records, ForKey command, Decided decided) {
-        for (ObjectEvent event : decided.events()) {
-            String header = NotificationDeriver.header(decided.before(), command, event);
-            int index =
-                    decided.effects().events().indexOf(CommandEffects.withoutInlineBytes(event));
-            if (header != null && index >= 0) {
-                records.get(index)
-                        .record()
-                        .headers()
-                        .add(ObjectNotification.HEADER, header.getBytes(StandardCharsets.UTF_8));
-            }
-        }
     }
 
     private static List<Output> streamEvents(List<StreamEvent> events, InputRecord at) {
@@ -477,7 +462,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
         }
         return lastNotified.covers(at.offset(), at.timestampMs())
                 ? List.of()
-                : NOTIFICATIONS.events(notifications, at, eventPartition());
+                : NOTIFICATIONS.events(notifications, at, eventPartition(), Map.of());
     }
 
     private boolean allowsWrites(AdvanceGrowth step, long offset) {

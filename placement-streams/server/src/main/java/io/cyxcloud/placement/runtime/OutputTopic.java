@@ -1,9 +1,12 @@
 package io.cyxcloud.placement.runtime;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.topic.Topic;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.api.Record;
@@ -32,16 +35,27 @@ public final class OutputTopic<T> {
      * and checksum, and an event id.
      */
     public List<Output> events(List<T> events, InputRecord command) {
-        return events(events, command, command.partition());
+        return events(events, command, command.partition(), Map.of());
     }
 
-    /** Like {@link #events(List, InputRecord)}, for another partition. The ids stay the same. */
-    public List<Output> events(List<T> events, InputRecord command, int partition) {
+    /**
+     * Like {@link #events(List, InputRecord)}, for another partition. The ids stay the same.
+     *
+     * @param listenerHeaders values of {@link ObjectNotification#HEADER}, by event index
+     */
+    public List<Output> events(
+            List<T> events,
+            InputRecord command,
+            int partition,
+            Map<Integer, String> listenerHeaders) {
         SinkKey key = new SinkKey(partition, command.key());
         byte[] checksum = EventIds.sourceChecksum(command.anchor());
         List<Output> outputs = new ArrayList<>(events.size());
         for (int i = 0; i < events.size(); i++) {
             Headers headers = command.eventId(i).add(EventIds.SOURCE_CHECKSUM_HEADER, checksum);
+            if (listenerHeaders.get(i) instanceof String text) {
+                headers.add(ObjectNotification.HEADER, text.getBytes(StandardCharsets.UTF_8));
+            }
             outputs.add(record(key, events.get(i), command.timestampMs(), headers));
         }
         return outputs;

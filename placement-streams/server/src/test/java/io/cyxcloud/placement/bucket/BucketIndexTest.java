@@ -6,6 +6,7 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.row.BucketRow;
@@ -31,13 +32,25 @@ class BucketIndexTest {
     private void create(String name, String owner) {
         tables.store(
                 new BucketEvent.BucketCreated(
-                        Given.command(1), name, Given.BUCKET, owner, "", 1, false));
+                        Given.command(1),
+                        name,
+                        Given.BUCKET,
+                        owner,
+                        "",
+                        1,
+                        false,
+                        RequestOrigin.UNKNOWN));
     }
 
     private void delete(String name) {
         tables.store(
                 new BucketEvent.BucketDeleted(
-                        Given.command(2), name, Given.BUCKET, Given.deletion(1), 1));
+                        Given.command(2),
+                        name,
+                        Given.BUCKET,
+                        Given.deletion(1),
+                        1,
+                        RequestOrigin.UNKNOWN));
     }
 
     @Test
@@ -106,7 +119,8 @@ class BucketIndexTest {
                         BucketSetting.POLICY,
                         null,
                         1,
-                        List.of()));
+                        List.of(),
+                        RequestOrigin.UNKNOWN));
         assertThat(indexed("y")).isEmpty();
         delete("one");
         delete("two");
@@ -123,7 +137,8 @@ class BucketIndexTest {
                         BucketSetting.POLICY,
                         Bytes.copyOf(new byte[1]),
                         1,
-                        keys));
+                        keys,
+                        RequestOrigin.UNKNOWN));
     }
 
     private List<String> indexed(String key) {

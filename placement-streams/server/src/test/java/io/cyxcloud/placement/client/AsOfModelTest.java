@@ -12,6 +12,7 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.api.FoundVersion;
 import io.cyxcloud.placement.api.Metadata;
@@ -143,7 +144,8 @@ class AsOfModelTest {
                                                 ? BucketVersioning.SUSPENDED
                                                 : BucketVersioning.ENABLED,
                                         number,
-                                        Given.BUCKET));
+                                        Given.BUCKET,
+                                        RequestOrigin.UNKNOWN));
             } else {
                 write(metadata, "k" + "/".repeat(random.nextInt(2)) + random.nextInt(KEYS));
             }

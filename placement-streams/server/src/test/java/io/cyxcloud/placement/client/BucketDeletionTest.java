@@ -12,6 +12,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.query.BucketReply;
@@ -73,7 +74,8 @@ class BucketDeletionTest {
     void bucketRecreatedByAnotherOwnerIsNotSuccessor() {
         BucketId mine = create("b");
         assertThat(other.resolve("b")).isPresent();
-        assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("b", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         BucketId theirs = new BucketId(UUID.randomUUID());
         assertThat(metadata.execute(new CreateBucket(command(), "b", theirs, "them", "", 2)))
                 .isInstanceOf(BucketDone.class);
@@ -106,8 +108,8 @@ class BucketDeletionTest {
                     int key = i;
                     calls.add(() -> put(other, bucket, key));
                 }
-                calls.add(() -> metadata.deleteBucket(name));
-                calls.add(() -> other.deleteBucket(name));
+                calls.add(() -> metadata.deleteBucket(name, RequestOrigin.UNKNOWN));
+                calls.add(() -> other.deleteBucket(name, RequestOrigin.UNKNOWN));
                 if (round % 2 == 0) {
                     calls = calls.reversed();
                 }
@@ -156,14 +158,15 @@ class BucketDeletionTest {
     void staleBucketIdResolvesToRecreatedBucket() {
         BucketId first = create("b");
         assertThat(other.resolve("b")).isPresent();
-        assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("b", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         assertThat(((ObjectRejected) put(other, first, 1)).reason())
                 .isEqualTo(Rejection.NO_SUCH_BUCKET);
         BucketId second = create("b");
         assertThat(put(other, first, 1)).isInstanceOf(ObjectWritten.class);
         assertThat(metadata.object(second, "k1")).isPresent();
         assertThat(other.object(first, "k1")).isPresent();
-        assertThat(((BucketRejected) other.deleteBucket("b")).reason())
+        assertThat(((BucketRejected) other.deleteBucket("b", RequestOrigin.UNKNOWN)).reason())
                 .isEqualTo(Rejection.BUCKET_NOT_EMPTY);
     }
 }

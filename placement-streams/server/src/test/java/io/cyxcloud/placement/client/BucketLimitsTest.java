@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.BucketReply;
@@ -46,7 +47,8 @@ class BucketLimitsTest {
                 1,
                 false,
                 limit,
-                List.of());
+                List.of(),
+                RequestOrigin.UNKNOWN);
     }
 
     private static void assertRejected(BucketReply reply, Rejection reason) {
@@ -65,7 +67,8 @@ class BucketLimitsTest {
         assertRejected(metadata.execute(create("three", "alice", 2)), Rejection.TOO_MANY_BUCKETS);
         assertRejected(metadata.execute(create("one", "alice", 2)), Rejection.BUCKET_EXISTS);
         assertThat(metadata.execute(create("other", "bob", 2))).isInstanceOf(BucketDone.class);
-        assertThat(metadata.deleteBucket("one")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("one", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         assertThat(metadata.execute(create("three", "alice", 2))).isInstanceOf(BucketDone.class);
         assertThat(metadata.execute(create("four", "alice", 0))).isInstanceOf(BucketDone.class);
     }
@@ -98,7 +101,8 @@ class BucketLimitsTest {
         }
         try (Metadata other = client()) {
             for (String name : List.of("idle", "busy")) {
-                assertThat(other.deleteBucket(name)).isInstanceOf(BucketDone.class);
+                assertThat(other.deleteBucket(name, RequestOrigin.UNKNOWN))
+                        .isInstanceOf(BucketDone.class);
                 var _ = other.execute(create(name, "alice", 0));
             }
         }

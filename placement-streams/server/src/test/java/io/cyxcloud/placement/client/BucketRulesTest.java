@@ -17,6 +17,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.placement.api.CommandLog;
@@ -159,7 +160,7 @@ class BucketRulesTest {
     }
 
     private SetBucketVersioning versioning(BucketVersioning requested) {
-        return new SetBucketVersioning(command(), "b", requested, 1, bucket);
+        return new SetBucketVersioning(command(), "b", requested, 1, bucket, RequestOrigin.UNKNOWN);
     }
 
     private static CommandId command() {

@@ -29,6 +29,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
@@ -146,8 +147,16 @@ class LifecycleModelTest {
         assertThat(
                         metadata.execute(
                                 new CreateBucket(
-                                        command(), name, bucket.id, "me", "", nowMs, lock, 0,
-                                        List.of())))
+                                        command(),
+                                        name,
+                                        bucket.id,
+                                        "me",
+                                        "",
+                                        nowMs,
+                                        lock,
+                                        0,
+                                        List.of(),
+                                        RequestOrigin.UNKNOWN)))
                 .isInstanceOf(BucketDone.class);
         bucket.versioning = lock ? BucketVersioning.ENABLED : BucketVersioning.UNVERSIONED;
         return bucket;
@@ -173,7 +182,12 @@ class LifecycleModelTest {
             var _ =
                     metadata.execute(
                             new SetBucketVersioning(
-                                    command(), bucket.name, bucket.versioning, nowMs, bucket.id));
+                                    command(),
+                                    bucket.name,
+                                    bucket.versioning,
+                                    nowMs,
+                                    bucket.id,
+                                    RequestOrigin.UNKNOWN));
         }
     }
 

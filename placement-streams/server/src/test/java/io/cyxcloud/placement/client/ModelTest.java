@@ -133,7 +133,7 @@ class ModelTest {
     }
 
     private void deleteBucket(String name) {
-        BucketReply reply = metadata.deleteBucket(name);
+        BucketReply reply = metadata.deleteBucket(name, RequestOrigin.UNKNOWN);
         Model bucket = model.get(name);
         if (bucket == null) {
             assertThat(((BucketRejected) reply).reason())

@@ -198,7 +198,17 @@ class VersionModelTest {
     private Bucket bucket(String name, boolean lock) {
         Bucket bucket = new Bucket(name);
         CreateBucket create =
-                new CreateBucket(command(), name, bucket.id, "me", "", nowMs, lock, 0, List.of());
+                new CreateBucket(
+                        command(),
+                        name,
+                        bucket.id,
+                        "me",
+                        "",
+                        nowMs,
+                        lock,
+                        0,
+                        List.of(),
+                        RequestOrigin.UNKNOWN);
         assertThat(metadata.execute(create)).isInstanceOf(BucketDone.class);
         if (lock) {
             bucket.versioning = BucketVersioning.ENABLED;
@@ -223,7 +233,8 @@ class VersionModelTest {
                                             bucket.name,
                                             bucket.defaultRetention,
                                             nowMs,
-                                            bucket.id)))
+                                            bucket.id,
+                                            RequestOrigin.UNKNOWN)))
                     .isInstanceOf(BucketDone.class);
             return;
         }
@@ -232,7 +243,12 @@ class VersionModelTest {
         var reply =
                 metadata.execute(
                         new SetBucketVersioning(
-                                command(), bucket.name, requested, nowMs, bucket.id));
+                                command(),
+                                bucket.name,
+                                requested,
+                                nowMs,
+                                bucket.id,
+                                RequestOrigin.UNKNOWN));
         if (bucket.lock && requested == BucketVersioning.SUSPENDED) {
             assertThat(((BucketRejected) reply).reason())
                     .as(seedHint())

@@ -170,7 +170,16 @@ class LifecycleSweepTest {
         var _ =
                 metadata.execute(
                         new CreateBucket(
-                                command(), "b", Given.BUCKET, "me", "", 1, false, 0, List.of()));
+                                command(),
+                                "b",
+                                Given.BUCKET,
+                                "me",
+                                "",
+                                1,
+                                false,
+                                0,
+                                List.of(),
+                                RequestOrigin.UNKNOWN));
         for (int i = 0; i < OBJECTS; i++) {
             String key = (i % 4 > 0 ? "gone/" : "kept/") + i;
             var _ =

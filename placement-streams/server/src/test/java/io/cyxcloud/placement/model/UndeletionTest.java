@@ -436,7 +436,8 @@ class UndeletionTest {
             BucketId fork = clones.fork(BUCKET, null, name);
             var _ = metadata.execute(new CreateBucket(at.command(), name, fork, "o", "", 1));
             execute(new DeleteObject(at.command(), fork, "key", new Always(), 1, null, false));
-            assertThat(metadata.deleteBucket(name)).isInstanceOf(BucketDone.class);
+            assertThat(metadata.deleteBucket(name, RequestOrigin.UNKNOWN))
+                    .isInstanceOf(BucketDone.class);
             clones.drop(BUCKET, fork);
             forks.add(fork);
         }
@@ -491,7 +492,8 @@ class UndeletionTest {
         DeletedBucket first = deleteBucket();
         create(new BucketId(new UUID(7, 7)));
         assertRejected(undeleteBucket(first, 0), Rejection.BUCKET_EXISTS);
-        assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("b", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         assertThat(metadata.deletedBucketsNamed("b")).hasSize(2);
         var _ =
                 metadata.execute(
@@ -515,7 +517,12 @@ class UndeletionTest {
         var _ =
                 metadata.execute(
                         new BucketCommand.FinishBucketDeletion(
-                                at.command(), "b", deletion, laterMs, laterMs));
+                                at.command(),
+                                "b",
+                                deletion,
+                                laterMs,
+                                laterMs,
+                                RequestOrigin.UNKNOWN));
         assertRejected(undeleteBucket(first, 0), Rejection.NO_SUCH_BUCKET);
     }
 
@@ -533,7 +540,7 @@ class UndeletionTest {
         var _ =
                 metadata.execute(
                         new BucketCommand.FinishBucketDeletion(
-                                at.command(), "b", deletion, at.nowMs, 0));
+                                at.command(), "b", deletion, at.nowMs, 0, RequestOrigin.UNKNOWN));
         Metadata last = metadata.withSettingsOf(metadata.deletedBucketsNamed("b").getFirst());
         create(new BucketId(new UUID(7, 7)));
         metadata.forgetDeletedBuckets();
@@ -552,7 +559,8 @@ class UndeletionTest {
         BucketId fork = clones.fork(BUCKET, null, "fork");
         var _ = metadata.execute(new CreateBucket(at.command(), "fork", fork, "o", "", 1));
         execute(new DeleteObject(at.command(), fork, "key", new Always(), 1, null, false));
-        assertThat(metadata.deleteBucket("fork")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("fork", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         clones.drop(BUCKET, fork);
         DeletedBucket deleted = metadata.deletedBucketsNamed("fork").getFirst();
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
@@ -575,7 +583,8 @@ class UndeletionTest {
         for (String key : keys) {
             execute(new DeleteObject(at.command(), fork, key, new Always(), 1, null, false));
         }
-        assertThat(metadata.deleteBucket("fork")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("fork", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         at.apply(0, new ObjectCommand.ChangeClone(at.command(), BUCKET, fork, CloneStep.DROP, 0));
         DeletedBucket deleted = metadata.deletedBucketsNamed("fork").getFirst();
         assertThat(undeleteBucket(deleted, 0)).isInstanceOf(BucketDone.class);
@@ -585,7 +594,8 @@ class UndeletionTest {
                 new CloneCollector(clones, clones::hasBucket)
                         .run(at.nowMs + CloneCollector.ABANDONED_AFTER_MS);
         assertThat(metadata.size(List.of(fork))).isEqualTo(StoredSize.NONE);
-        assertThat(metadata.deleteBucket("fork")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("fork", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
     }
 
     @Test
@@ -697,11 +707,15 @@ class UndeletionTest {
     }
 
     private void setVersioning(BucketVersioning mode) {
-        var _ = metadata.execute(new SetBucketVersioning(at.command(), "b", mode, 1, BUCKET));
+        var _ =
+                metadata.execute(
+                        new SetBucketVersioning(
+                                at.command(), "b", mode, 1, BUCKET, RequestOrigin.UNKNOWN));
     }
 
     private DeletedBucket deleteBucket() {
-        assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("b", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         return metadata.deletedBuckets("b")
                 .filter(one -> one.row().bucket().equals(BUCKET))
                 .findFirst()
@@ -716,7 +730,8 @@ class UndeletionTest {
                         deleted.row().bucket(),
                         deleted.deletion(),
                         limit,
-                        1));
+                        1,
+                        RequestOrigin.UNKNOWN));
     }
 
     private static void assertRejected(BucketReply reply, Rejection reason) {

@@ -14,6 +14,7 @@ import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.NoSuchBucketException;
 import io.cyxcloud.placement.api.OutOfHistoryException;
@@ -69,7 +70,8 @@ class PointInTimeRestoreTest {
                                         "bucket",
                                         BucketVersioning.ENABLED,
                                         1,
-                                        Given.BUCKET));
+                                        Given.BUCKET,
+                                        RequestOrigin.UNKNOWN));
             }
             write(60);
             Map<String, String> original = contents("");
@@ -383,7 +385,8 @@ class PointInTimeRestoreTest {
             return;
         }
         recreated = true;
-        assertThat(metadata.deleteBucket("bucket")).isInstanceOf(BucketDone.class);
+        assertThat(metadata.deleteBucket("bucket", RequestOrigin.UNKNOWN))
+                .isInstanceOf(BucketDone.class);
         var _ =
                 metadata.execute(
                         new CreateBucket(Given.command(++number), "bucket", second, "o", "", 1));

@@ -56,6 +56,12 @@ public record RequestAuthorizer(
                 policies, authentication, other, peer, regions, nowMs, staleOk, onEvaluation);
     }
 
+    /** Returns an authorizer that reads the buckets' rules elsewhere. */
+    public RequestAuthorizer withPolicies(BucketAccessCache other) {
+        return new RequestAuthorizer(
+                other, authentication, head, peer, regions, nowMs, staleOk, onEvaluation);
+    }
+
     /** Returns whether the sender has all required permissions in the bucket. */
     public boolean allows(BucketRow bucket, List<RequiredPermission> required) {
         return denial(bucket, required).isEmpty();

@@ -90,7 +90,8 @@ public final class CreateBucket implements OperationHandler {
                                         backend.nowMs().getAsLong(),
                                         locked,
                                         bucketLimit(call),
-                                        List.of()));
+                                        List.of(),
+                                        call.origin()));
         switch (reply) {
             case BucketReply.BucketRejected rejected ->
                     handleRejection(

@@ -31,7 +31,7 @@ public final class DeleteBucket implements OperationHandler {
     public Reply handle(S3Call call) {
         BucketRow row = call.bucketRow();
         Backend backend = call.backend();
-        BucketReply reply = backend.metadata().deleteBucket(row.name());
+        BucketReply reply = backend.metadata().deleteBucket(row.name(), call.origin());
         if (isNotEmpty(reply)
                 && new Clones(backend.metadata())
                         .of(row.bucket()).stream().anyMatch(one -> one.id().isSnapshot())) {
@@ -39,7 +39,7 @@ public final class DeleteBucket implements OperationHandler {
         }
         if (isNotEmpty(reply) && !hasVersions(backend, row.bucket())) {
             abortUploads(call, row.bucket());
-            reply = backend.metadata().deleteBucket(row.name());
+            reply = backend.metadata().deleteBucket(row.name(), call.origin());
         }
         if (isNotEmpty(reply) && call.headers().has("x-minio-force-delete")) {
             throw S3Error.BUCKET_NOT_EMPTY

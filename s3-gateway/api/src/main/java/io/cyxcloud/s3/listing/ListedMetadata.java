@@ -1,11 +1,11 @@
 package io.cyxcloud.s3.listing;
 
+import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.object.ObjectReads;
-import io.cyxcloud.s3.operations.core.Members;
 import io.cyxcloud.s3.protocol.core.HeaderText;
 import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.protocol.core.S3Exception;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -39,9 +38,6 @@ record ListedMetadata(Map<String, String> headers, Map<String, String> tags) {
 
     /** Other header names would make the whole document malformed. */
     private static final Pattern ELEMENT_NAME = Pattern.compile("[\\w.-]+");
-
-    /** mc finds user metadata only under Go's spelling of header names. */
-    private static final Pattern WORD_START = Pattern.compile("(?:^|-)[a-z]");
 
     /** Returns one value for each entry, in order. They are empty unless the request asks. */
     static <T> Iterator<ListedMetadata> of(
@@ -72,16 +68,10 @@ record ListedMetadata(Map<String, String> headers, Map<String, String> tags) {
         if (object != null && !(object.encryption() instanceof Encryption.CustomerKeyEncryption)) {
             object.headers()
                     .forEach((name, value) -> headers.put(name, HeaderText.readable(value)));
-            object.userMetadata().forEach((name, value) -> headers.put(element(name), value));
+            headers.putAll(ObjectNotification.minioMetadata(Map.of(), object.userMetadata()));
             headers.keySet().removeIf(ELEMENT_NAME.asMatchPredicate().negate());
         }
         return new ListedMetadata(headers, tagged == null ? Map.of() : tagged.tags());
-    }
-
-    private static String element(String name) {
-        return WORD_START
-                .matcher(Members.USER_METADATA + name)
-                .replaceAll(start -> start.group().toUpperCase(Locale.ROOT));
     }
 
     private static @Nullable ObjectAttributes read(

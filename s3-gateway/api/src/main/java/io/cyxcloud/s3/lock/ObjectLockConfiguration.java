@@ -49,6 +49,7 @@ public final class ObjectLockConfiguration implements OperationHandler {
                                                 row.name(),
                                                 defaultRetention,
                                                 backend.nowMs().getAsLong(),
-                                                row.bucket())));
+                                                row.bucket(),
+                                                call.origin())));
     }
 }

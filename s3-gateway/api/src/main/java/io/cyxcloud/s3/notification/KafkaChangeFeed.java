@@ -80,19 +80,19 @@ public final class KafkaChangeFeed implements ChangeFeed {
                             .map(type ->
                                     change(entry, type, e.bucket(), e.key(), version, e.origin()));
             case BucketEvent.BucketCreated e ->
-                    ofBucket(entry, EventType.BUCKET_CREATED, e.bucket(), e.name());
+                    ofBucket(entry, EventType.BUCKET_CREATED, e.bucket(), e.name(), e.origin());
             case BucketEvent.BucketUndeleted e ->
-                    ofBucket(entry, EventType.BUCKET_CREATED, e.bucket(), e.name());
+                    ofBucket(entry, EventType.BUCKET_CREATED, e.bucket(), e.name(), e.origin());
             case BucketEvent.BucketDeleted e ->
-                    ofBucket(entry, EventType.BUCKET_REMOVED, e.bucket(), e.name());
+                    ofBucket(entry, EventType.BUCKET_REMOVED, e.bucket(), e.name(), e.origin());
             default -> Optional.empty();
         };
     }
 
     private static Optional<LoggedChange> ofBucket(
-            EventFeed.Entry entry, EventType type, BucketId bucket, String name) {
-        return Optional.of(
-                change(entry, type, bucket, "", null, new RequestOrigin(name, "", "", "")));
+            EventFeed.Entry entry, EventType type, BucketId bucket, String name, RequestOrigin by) {
+        var origin = new RequestOrigin(name, by.principal(), by.sourceAddress(), by.requestId());
+        return Optional.of(change(entry, type, bucket, "", null, origin));
     }
 
     private static LoggedChange change(

@@ -94,7 +94,8 @@ public record BucketSettingHandler(
                                                 backend.nowMs().getAsLong(),
                                                 bucket.bucket(),
                                                 null,
-                                                indexKeys)));
+                                                indexKeys,
+                                                call.origin())));
     }
 
     /**
@@ -124,7 +125,8 @@ public record BucketSettingHandler(
                                             backend.nowMs().getAsLong(),
                                             bucket.bucket(),
                                             bucket.lastCommand(),
-                                            indexKeys));
+                                            indexKeys,
+                                            call.origin()));
             if (!(reply instanceof BucketReply.BucketRejected rejected)
                     || rejected.reason() != Rejection.PRECONDITION_FAILED) {
                 var _ = S3ErrorMapper.done(reply);

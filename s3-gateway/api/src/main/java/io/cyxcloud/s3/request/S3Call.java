@@ -109,13 +109,16 @@ public record S3Call(
 
     /** Does all of {@link #execute} that precedes the append. It may block. Thread-safe. */
     public ObjectCommand.ForKey prepare(ObjectCommand.ForKey command) {
-        String principal = isAnonymous() ? RequestOrigin.ANONYMOUS : caller().arn();
-        var origin =
-                new RequestOrigin(
-                        bucketName(), principal, authorizer.peer().address(), context.requestId());
-        ObjectCommand.ForKey attributed = command.withOrigin(origin);
+        ObjectCommand.ForKey attributed = command.withOrigin(origin());
         ReadThrough.beforeWrite(this, attributed);
         return attributed;
+    }
+
+    /** Returns the origin for the commands that this request sends. */
+    public RequestOrigin origin() {
+        String principal = isAnonymous() ? RequestOrigin.ANONYMOUS : caller().arn();
+        return new RequestOrigin(
+                bucketName(), principal, authorizer.peer().address(), context.requestId());
     }
 
     public boolean isAnonymous() {

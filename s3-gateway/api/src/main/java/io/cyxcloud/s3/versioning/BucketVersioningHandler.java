@@ -51,7 +51,8 @@ public final class BucketVersioningHandler implements OperationHandler {
                                                 row.name(),
                                                 versioning(status == null ? "" : status),
                                                 backend.nowMs().getAsLong(),
-                                                row.bucket())));
+                                                row.bucket(),
+                                                call.origin())));
         return Reply.empty(200);
     }
 

@@ -4,6 +4,7 @@ import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.Metadata;
@@ -13,6 +14,7 @@ import io.cyxcloud.placement.api.query.ObjectPage;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.client.QuotaDocument;
 import java.net.ProtocolException;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -83,7 +85,10 @@ public record LocalBucket(Metadata metadata, KeyRing keys, @Nullable BucketRow r
                                         before.objectCountMax(),
                                         before.bucketCountMax())),
                         System.currentTimeMillis(),
-                        bucket.bucket());
+                        bucket.bucket(),
+                        null,
+                        List.of(),
+                        RequestOrigin.system("migration", bucket.name()));
         if (metadata.execute(command) instanceof BucketRejected rejected) {
             throw new ProtocolException(rejected.detail());
         }

@@ -16,6 +16,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.jobs.migration.RemoteStore;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.S3Request;
@@ -234,7 +235,7 @@ class JobEngineTest {
     @Test
     void aJobEndsWithItsBucket() {
         JobRow old = job();
-        metadata.deleteBucket("b");
+        metadata.deleteBucket("b", RequestOrigin.UNKNOWN);
         assertThat(metadata.job(ID)).isEmpty();
         metadata.execute(
                 new BucketCommand.CreateBucket(

@@ -6,6 +6,7 @@ import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.s3.inventory.core.BucketInventories;
@@ -79,7 +80,7 @@ class InventoryDeliveryTest {
         assertThat(pass()).isEmpty();
         assertThat(delivery.hasWork(metadata, doneMs)).isFalse();
 
-        stored.deleteBucket("late");
+        stored.deleteBucket("late", RequestOrigin.UNKNOWN);
         nowMs += 12 * 60 * MINUTE_MS;
         assertThat(pass()).containsExactly("a", "b");
     }
@@ -144,7 +145,8 @@ class InventoryDeliveryTest {
                         sinceMs,
                         id,
                         null,
-                        List.of(InventorySchedule.INDEX_KEY)));
+                        List.of(InventorySchedule.INDEX_KEY),
+                        RequestOrigin.UNKNOWN));
     }
 
     private static CommandId command() {

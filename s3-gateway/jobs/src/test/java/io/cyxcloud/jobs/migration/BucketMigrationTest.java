@@ -158,7 +158,10 @@ class BucketMigrationTest {
         client.call(request("DELETE", ""));
         var deletion = metadata.deletedBucketsNamed(BUCKET).getFirst().deletion();
         var id = new CommandId(UUID.randomUUID());
-        var _ = metadata.execute(new UndeleteBucket(id, BUCKET, bucket, deletion, 0, 0));
+        var _ =
+                metadata.execute(
+                        new UndeleteBucket(
+                                id, BUCKET, bucket, deletion, 0, 0, RequestOrigin.UNKNOWN));
         assertThat(metadata.job(JOB)).isEmpty();
         assertThat(metadata.isClaimed(bucket, "k")).isTrue();
 

@@ -186,14 +186,30 @@ final class RandomUsage {
         BucketId existing = buckets.remove(name);
         if (existing != null) {
             held.remove(existing); // Incomplete uploads are deleted with their bucket.
-            add(new BucketDeleted(command(), name, existing, new DeletionId(id()), nowMs));
+            add(
+                    new BucketDeleted(
+                            command(),
+                            name,
+                            existing,
+                            new DeletionId(id()),
+                            nowMs,
+                            RequestOrigin.UNKNOWN));
             return;
         }
         BucketId created = new BucketId(id()).visible();
         buckets.put(name, created);
         held.put(created, new HashMap<>());
         owners.put(created, "owner" + random.nextInt(2));
-        add(new BucketCreated(command(), name, created, owner(created), "", nowMs, false));
+        add(
+                new BucketCreated(
+                        command(),
+                        name,
+                        created,
+                        owner(created),
+                        "",
+                        nowMs,
+                        false,
+                        RequestOrigin.UNKNOWN));
     }
 
     private void disk() {

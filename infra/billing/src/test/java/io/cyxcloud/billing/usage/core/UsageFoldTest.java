@@ -122,9 +122,18 @@ class UsageFoldTest {
         CommandId command = new CommandId(new UUID(0, 0));
         for (int i = 0; i < 2; i++) {
             BucketId bucket = new BucketId(new UUID(0, i));
-            buckets.apply(new BucketCreated(command, "b", bucket, "o" + i, "", 0, false), 100L * i);
             buckets.apply(
-                    new BucketDeleted(command, "b", bucket, new DeletionId(new UUID(0, 0)), 0),
+                    new BucketCreated(
+                            command, "b", bucket, "o" + i, "", 0, false, RequestOrigin.UNKNOWN),
+                    100L * i);
+            buckets.apply(
+                    new BucketDeleted(
+                            command,
+                            "b",
+                            bucket,
+                            new DeletionId(new UUID(0, 0)),
+                            0,
+                            RequestOrigin.UNKNOWN),
                     100L * i + 50);
         }
         DayRange days = DayRange.of(Day.of(0), Day.of(0));
@@ -143,7 +152,9 @@ class UsageFoldTest {
         CommandId command = new CommandId(new UUID(0, 0));
         BucketId bucket = new BucketId(new UUID(0, 1));
         BucketOwnership buckets = new BucketOwnership();
-        buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), 0);
+        buckets.apply(
+                new BucketCreated(command, "b", bucket, "o", "", 0, false, RequestOrigin.UNKNOWN),
+                0);
         DayRange days = DayRange.of(Day.of(0), Day.of(0));
         UsageFold fold = new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
         var key = new WrappedKey("kek", Bytes.EMPTY, Bytes.copyOf(new byte[8]));
@@ -177,7 +188,15 @@ class UsageFoldTest {
         BucketId bucket = new BucketId(new UUID(0, 1));
         BucketOwnership buckets = new BucketOwnership();
         buckets.apply(
-                new BucketCreated(new CommandId(new UUID(0, 0)), "b", bucket, "o", "", 0, false),
+                new BucketCreated(
+                        new CommandId(new UUID(0, 0)),
+                        "b",
+                        bucket,
+                        "o",
+                        "",
+                        0,
+                        false,
+                        RequestOrigin.UNKNOWN),
                 0);
         DayRange days = DayRange.of(Day.of(0), Day.of(0));
         UsageFold fold = new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
@@ -202,7 +221,10 @@ class UsageFoldTest {
                     new UsageFold(days, buckets, new DiskAvailability(), new InMemorySizes());
             for (int i = 0; i < count; i++) {
                 BucketId bucket = new BucketId(new UUID(0, 16L * i * i + i % 16));
-                buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), i);
+                buckets.apply(
+                        new BucketCreated(
+                                command, "b", bucket, "o", "", 0, false, RequestOrigin.UNKNOWN),
+                        i);
                 fold.apply(request(), i);
             }
 

@@ -128,7 +128,8 @@ public final class BucketDecider {
                                             row.name(),
                                             row.bucket(),
                                             finish.deletion(),
-                                            finish.atMs()))
+                                            finish.atMs(),
+                                            finish.origin()))
                             : superseded(row);
             case CancelBucketDeletion cancel ->
                     isCurrent(row, cancel.deletion())
@@ -181,7 +182,8 @@ public final class BucketDecider {
                                 rules.defaultRetention(),
                                 false),
                         row.accessChangedMs(),
-                        command.atMs()));
+                        command.atMs(),
+                        command.origin()));
         for (SettingRow one : settings) {
             if (one.setting() != BucketSetting.REPLICATION) {
                 events.add(
@@ -192,7 +194,8 @@ public final class BucketDecider {
                                 one.setting(),
                                 one.document(),
                                 one.atMs(),
-                                one.indexKeys()));
+                                one.indexKeys(),
+                                command.origin()));
             }
         }
         return accepted(null, events.toArray(BucketEvent[]::new));
@@ -223,7 +226,8 @@ public final class BucketDecider {
                                     create.atMs(),
                                     create.bucket(),
                                     null,
-                                    initial.indexKeys()));
+                                    initial.indexKeys(),
+                                    create.origin()));
             if (!(configured.reply() instanceof BucketDone done)) {
                 return configured;
             }
@@ -260,7 +264,8 @@ public final class BucketDecider {
                         configure.setting(),
                         document,
                         configure.atMs(),
-                        configure.indexKeys());
+                        configure.indexKeys(),
+                        configure.origin());
         if (!isBroadcastToObjectPartitions(configure.setting())) {
             return accepted(row, configured);
         }
@@ -285,7 +290,12 @@ public final class BucketDecider {
                 row,
                 configured,
                 new BucketRulesChanged(
-                        configure.commandId(), row.name(), row.bucket(), next, configure.atMs()));
+                        configure.commandId(),
+                        row.name(),
+                        row.bucket(),
+                        next,
+                        configure.atMs(),
+                        configure.origin()));
     }
 
     private static boolean isBroadcastToObjectPartitions(BucketSetting setting) {
@@ -315,17 +325,11 @@ public final class BucketDecider {
                             ? rejected(
                                     Rejection.INVALID_BUCKET_STATE,
                                     "versioning cannot be suspended while object lock is enabled")
-                            : changed(
-                                    row,
-                                    set.commandId(),
-                                    set.versioning(),
-                                    false,
-                                    null,
-                                    set.atMs());
+                            : changed(row, set, set.versioning(), false, null, set.atMs());
             case ENABLED ->
                     changed(
                             row,
-                            set.commandId(),
+                            set,
                             set.versioning(),
                             current.objectLock(),
                             current.defaultRetention(),
@@ -346,44 +350,30 @@ public final class BucketDecider {
                         && Objects.equals(current.defaultRetention(), set.defaultRetention());
         return same
                 ? Decision.reply(new BucketDone(row))
-                : changed(
-                        row,
-                        set.commandId(),
-                        current.versioning(),
-                        true,
-                        set.defaultRetention(),
-                        set.atMs());
+                : changed(row, set, current.versioning(), true, set.defaultRetention(), set.atMs());
     }
 
     private static Decision<BucketEvent, BucketReply> changed(
             BucketRow row,
-            CommandId command,
+            ForExistingBucket command,
             BucketVersioning versioning,
             boolean objectLock,
             @Nullable DefaultRetention defaultRetention,
             long atMs) {
         return accepted(
-                row, rulesChanged(row, command, versioning, objectLock, defaultRetention, atMs));
-    }
-
-    private static BucketRulesChanged rulesChanged(
-            BucketRow row,
-            CommandId command,
-            BucketVersioning versioning,
-            boolean objectLock,
-            @Nullable DefaultRetention defaultRetention,
-            long atMs) {
-        return new BucketRulesChanged(
-                command,
-                row.name(),
-                row.bucket(),
-                new BucketRules(
-                        row.rules().revision() + 1,
-                        versioning,
-                        objectLock,
-                        defaultRetention,
-                        row.rules().replicated()),
-                atMs);
+                row,
+                new BucketRulesChanged(
+                        command.commandId(),
+                        row.name(),
+                        row.bucket(),
+                        new BucketRules(
+                                row.rules().revision() + 1,
+                                versioning,
+                                objectLock,
+                                defaultRetention,
+                                row.rules().replicated()),
+                        atMs,
+                        command.origin()));
     }
 
     private static BucketCreated created(CreateBucket create) {
@@ -394,7 +384,8 @@ public final class BucketDecider {
                 create.owner(),
                 create.location(),
                 create.atMs(),
-                create.objectLock());
+                create.objectLock(),
+                create.origin());
     }
 
     private static boolean isCurrent(BucketRow row, DeletionId deletion) {

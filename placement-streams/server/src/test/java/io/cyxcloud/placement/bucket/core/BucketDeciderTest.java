@@ -21,6 +21,7 @@ import io.cyxcloud.events.bucket.InitialSetting;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.LockMode;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.BucketReply.BucketDone;
 import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
@@ -70,12 +71,22 @@ class BucketDeciderTest {
                                 quota.setting(),
                                 quota.document(),
                                 100,
-                                List.of("key")));
+                                List.of("key"),
+                                RequestOrigin.UNKNOWN));
     }
 
     private static CreateBucket createWith(InitialSetting... settings) {
         return new CreateBucket(
-                Given.command(1), "b", Given.BUCKET, "me", "", 100, false, 0, List.of(settings));
+                Given.command(1),
+                "b",
+                Given.BUCKET,
+                "me",
+                "",
+                100,
+                false,
+                0,
+                List.of(settings),
+                RequestOrigin.UNKNOWN);
     }
 
     private static BeginBucketDeletion begin(long deletion) {
@@ -85,7 +96,12 @@ class BucketDeciderTest {
 
     private static FinishBucketDeletion finish(long deletion) {
         return new FinishBucketDeletion(
-                Given.command(30 + deletion), "b", Given.deletion(deletion), 300, 0);
+                Given.command(30 + deletion),
+                "b",
+                Given.deletion(deletion),
+                300,
+                0,
+                RequestOrigin.UNKNOWN);
     }
 
     private static CancelBucketDeletion cancel(long deletion) {
@@ -133,7 +149,12 @@ class BucketDeciderTest {
 
     private static SetBucketVersioning versioning(long command, BucketVersioning requested) {
         return new SetBucketVersioning(
-                Given.command(50 + command), "b", requested, 400, Given.BUCKET);
+                Given.command(50 + command),
+                "b",
+                requested,
+                400,
+                Given.BUCKET,
+                RequestOrigin.UNKNOWN);
     }
 
     private static BucketRules rules(BucketReply reply) {
@@ -156,7 +177,9 @@ class BucketDeciderTest {
     void objectLockRequiresVersioningAndPreventsSuspension() {
         when(create(1));
         DefaultRetention day = new DefaultRetention(LockMode.GOVERNANCE, 1, 0, null);
-        SetObjectLock lock = new SetObjectLock(Given.command(60), "b", day, 400, Given.BUCKET);
+        SetObjectLock lock =
+                new SetObjectLock(
+                        Given.command(60), "b", day, 400, Given.BUCKET, RequestOrigin.UNKNOWN);
         assertRejected(when(lock), Rejection.INVALID_BUCKET_STATE);
         when(versioning(1, BucketVersioning.ENABLED));
         assertThat(rules(when(lock)))
@@ -184,7 +207,16 @@ class BucketDeciderTest {
     void createEnablesObjectLockAtomically() {
         CreateBucket locked =
                 new CreateBucket(
-                        Given.command(1), "b", Given.BUCKET, "me", "", 100, true, 0, List.of());
+                        Given.command(1),
+                        "b",
+                        Given.BUCKET,
+                        "me",
+                        "",
+                        100,
+                        true,
+                        0,
+                        List.of(),
+                        RequestOrigin.UNKNOWN);
         assertThat(rules(when(locked)))
                 .isEqualTo(new BucketRules(1, BucketVersioning.ENABLED, true, null));
         assertThat(requireNonNull(row).isAnnounced()).isFalse();
@@ -197,10 +229,17 @@ class BucketDeciderTest {
         assertRejected(
                 when(
                         new SetBucketVersioning(
-                                Given.command(2), "b", BucketVersioning.ENABLED, 400, other)),
+                                Given.command(2),
+                                "b",
+                                BucketVersioning.ENABLED,
+                                400,
+                                other,
+                                RequestOrigin.UNKNOWN)),
                 Rejection.NO_SUCH_BUCKET);
         assertRejected(
-                when(new SetObjectLock(Given.command(3), "b", null, 400, other)),
+                when(
+                        new SetObjectLock(
+                                Given.command(3), "b", null, 400, other, RequestOrigin.UNKNOWN)),
                 Rejection.NO_SUCH_BUCKET);
         assertRejected(
                 when(
@@ -214,7 +253,8 @@ class BucketDeciderTest {
                                         "b",
                                         BucketVersioning.ENABLED,
                                         400,
-                                        Given.BUCKET)))
+                                        Given.BUCKET,
+                                        RequestOrigin.UNKNOWN)))
                 .isInstanceOf(BucketDone.class);
     }
 
@@ -235,7 +275,8 @@ class BucketDeciderTest {
                 400,
                 Given.BUCKET,
                 Given.command(after),
-                List.of());
+                List.of(),
+                RequestOrigin.UNKNOWN);
     }
 
     @Test
