@@ -53,7 +53,8 @@ public final class OutputTopic<T> {
         List<Output> outputs = new ArrayList<>(events.size());
         for (int i = 0; i < events.size(); i++) {
             Headers headers = command.eventId(i).add(EventIds.SOURCE_CHECKSUM_HEADER, checksum);
-            if (listenerHeaders.get(i) instanceof String text) {
+            String text = listenerHeaders.get(i);
+            if (text != null) {
                 headers.add(ObjectNotification.HEADER, text.getBytes(StandardCharsets.UTF_8));
             }
             outputs.add(record(key, events.get(i), command.timestampMs(), headers));
