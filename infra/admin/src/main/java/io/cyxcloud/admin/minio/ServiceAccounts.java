@@ -176,7 +176,9 @@ final class ServiceAccounts {
     static JsonNode policy(MinioCall call, String user, KeyLimits key)
             throws IOException, InterruptedException {
         if (!StoredDocuments.inherits(key.policy())) {
-            return StoredDocuments.shown(List.of(new Stored(key.policy(), key.notes().source())));
+            return StoredDocuments.shown(
+                    List.of(new Stored(key.policy(), key.notes().source())),
+                    source -> document(call, user, source));
         }
         UserRegistry registry = UserRegistry.of(call.cluster);
         List<EntityRow> holders =

@@ -11,7 +11,9 @@ import io.cyxcloud.events.identity.IdentityLimits;
 import io.cyxcloud.jobs.migration.core.MinioCaller;
 import io.cyxcloud.jobs.migration.core.MinioPolicy;
 import io.cyxcloud.jobs.migration.core.SubmittedPolicy;
+import io.cyxcloud.s3.protocol.core.S3Exception;
 import java.util.List;
+import java.util.function.Function;
 
 /** Converts between MinIO's policies and stored documents. Thread-safe. */
 final class StoredDocuments {
@@ -74,20 +76,27 @@ final class StoredDocuments {
 
     /** Merges documents into one policy. Each appears as its source, if it has one. */
     static ObjectNode shown(List<Stored> documents) {
+        return shown(documents, StoredDocuments::ofPolicy);
+    }
+
+    /** Like {@link #shown(List)}, for documents from another translation. */
+    static ObjectNode shown(List<Stored> documents, Function<JsonNode, Stored> translation) {
         ObjectNode policy = MinioCall.object().put("Version", "2012-10-17");
         ArrayNode statements = policy.putArray("Statement");
         documents.stream()
-                .map(one -> isPolicy(one.source()) ? one.source() : one.document())
+                .map(one -> matchesSource(one, translation) ? one.source() : one.document())
                 .filter(text -> !text.equals(NOTHING))
                 .forEach(text -> statements.addAll(statements(text)));
         return policy;
     }
 
-    /** The admin API stores any text as a source, which must not make a listing fail. */
-    private static boolean isPolicy(String source) {
+    /** The admin API stores any text as a source, which must not hide the real rights. */
+    private static boolean matchesSource(Stored stored, Function<JsonNode, Stored> translation) {
         try {
-            return !source.isEmpty() && parse(source).has("Statement");
-        } catch (AdminException _) {
+            return !stored.source().isEmpty()
+                    && statements(translation.apply(parse(stored.source())).document())
+                            .equals(statements(stored.document()));
+        } catch (AdminException | IllegalArgumentException | S3Exception _) {
             return false;
         }
     }

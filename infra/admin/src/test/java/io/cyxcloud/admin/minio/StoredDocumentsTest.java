@@ -119,4 +119,14 @@ class StoredDocumentsTest {
                                         .document()))
                 .containsExactly("{}");
     }
+
+    @Test
+    void ignoresASourceThatDiffersFromTheDocument() {
+        JsonNode all = policy("'Effect':'Allow','Action':'*','Resource':'*'");
+        for (String source :
+                List.of(policy(READ).toString(), policy("").toString(), "{}", "[]", "x")) {
+            var stored = new StoredDocuments.Stored(all.toString(), source);
+            assertThat(StoredDocuments.shown(List.of(stored))).isEqualTo(all);
+        }
+    }
 }
