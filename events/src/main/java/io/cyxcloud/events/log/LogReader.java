@@ -230,9 +230,14 @@ public final class LogReader implements AutoCloseable {
 
     /** Reads whole topics, and the partitions that they gain, until {@link #stop} is called. */
     public void follow(Sink sink) {
+        followBatches(batch -> batch.forEach(sink::accept));
+    }
+
+    /** Like {@link #follow}. A batch without records can still pass transaction markers. */
+    public void followBatches(java.util.function.Consumer<ConsumerRecords<byte[], byte[]>> sink) {
         try {
             while (!stopped) {
-                nextBatch(FOLLOW_POLL_TIMEOUT).forEach(sink::accept);
+                sink.accept(nextBatch(FOLLOW_POLL_TIMEOUT));
                 for (TopicPartition added : unassigned()) {
                     assign(Stream.concat(assignment().stream(), Stream.of(added)).toList());
                     consumer.seek(added, 0);

@@ -107,7 +107,8 @@ public final class AdminCluster implements AutoCloseable {
                                         users,
                                         () ->
                                                 FoldCommits.awaitEvents(
-                                                        process.kafka(), AggregateKind.IDENTITY)))
+                                                        process.kafka(), AggregateKind.IDENTITY),
+                                        () -> FoldCommits.identityEnd(process.kafka())))
                 .credentials();
     }
 

@@ -204,7 +204,8 @@ final class GatewayRole {
                                 credentials,
                                 () ->
                                         FoldCommits.awaitEvents(
-                                                context.kafka(), AggregateKind.IDENTITY)));
+                                                context.kafka(), AggregateKind.IDENTITY),
+                                () -> FoldCommits.identityEnd(context.kafka())));
         var minio =
                 new MinioAdmin(
                         parts.add(AdminCluster.serving(config, context)),

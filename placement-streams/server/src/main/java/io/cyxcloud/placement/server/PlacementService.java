@@ -27,6 +27,7 @@ import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.lifecycle.LifecycleSweep;
 import io.cyxcloud.placement.membership.core.ListeningClock;
 import io.cyxcloud.placement.query.ArchiveEndpoint;
+import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.LocalBrokers;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
@@ -310,6 +311,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
     /** Returns the rows of this instance's stores. */
     public LiveRows liveRows() {
         return stores::scan;
+    }
+
+    /** Opens a source of end offsets for another role. The caller closes it. */
+    public static EndOffsetSource openEndOffsets(KafkaAccess kafka) {
+        return new KafkaEndOffsets(kafka, LocalBrokers.NONE);
     }
 
     /** Returns the consumer group id, with which changelogs and transactional ids start. */

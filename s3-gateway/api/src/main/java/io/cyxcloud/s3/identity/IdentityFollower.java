@@ -12,6 +12,7 @@ import io.cyxcloud.s3.protocol.core.S3Error;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ public final class IdentityFollower implements AutoCloseable {
     private final KafkaAccess kafka;
     private final UserCredentials credentials;
     private final BackgroundThread thread = new BackgroundThread("identity-events");
+    private final BackgroundThread renewal = new BackgroundThread("identity-lease");
     private final BackgroundThread.Task awaitFold;
     private final IntegrityView integrity;
 
@@ -42,9 +44,13 @@ public final class IdentityFollower implements AutoCloseable {
      * Starts the follower thread.
      *
      * @param awaitFold returns once the events of all earlier identity commands can be read
+     * @param endOffset returns the topic's current end, for the {@link IdentityLease}
      */
     public IdentityFollower(
-            KafkaAccess kafka, UserCredentials credentials, BackgroundThread.Task awaitFold) {
+            KafkaAccess kafka,
+            UserCredentials credentials,
+            BackgroundThread.Task awaitFold,
+            Callable<Long> endOffset) {
         this.awaitFold = awaitFold;
         this.kafka = kafka;
         this.credentials = credentials;
@@ -56,7 +62,14 @@ public final class IdentityFollower implements AutoCloseable {
                                 restart();
                             }
                         });
+        var lease = new IdentityLease(endOffset, System::nanoTime);
+        credentials.acceptUsersWhile(lease::isValid);
         thread.start(this::follow);
+        renewal.start(() -> {
+            while (renewal.pause(RETRY_INTERVAL)) {
+                lease.renew(nextOffset);
+            }
+        });
     }
 
     /** Reads the current identities. Blocking; throws rather than return a part of them. */
@@ -102,6 +115,7 @@ public final class IdentityFollower implements AutoCloseable {
 
     @Override
     public void close() {
+        renewal.interrupt(STOP_MAX);
         thread.stop(STOP_MAX);
         integrity.close();
     }
@@ -146,10 +160,10 @@ public final class IdentityFollower implements AutoCloseable {
             if (!reader.isStopped() && integrity.state().generation() == generation) {
                 credentials.setUsers(replay.requireState());
                 nextOffset = reader.position(partition());
-                reader.follow(record -> {
-                    replay.accept(record);
+                reader.followBatches(batch -> {
+                    batch.forEach(replay::accept);
                     credentials.setUsers(replay.requireState());
-                    nextOffset = record.offset() + 1;
+                    batch.nextOffsets().forEach((_, next) -> nextOffset = next.offset());
                 });
             }
         }

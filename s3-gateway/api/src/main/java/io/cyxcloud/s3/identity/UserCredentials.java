@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.identity;
 
 import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.identity.EntityLabels;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.s3.auth.core.AccessKeys;
@@ -14,6 +13,7 @@ import io.cyxcloud.s3.protocol.core.Owner;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +26,7 @@ public final class UserCredentials implements Credentials {
     private final SecretCipher secrets;
     private final SessionTokens tokens;
     private volatile @Nullable AccessKeys users;
+    private volatile BooleanSupplier isCurrent = () -> true;
 
     public UserCredentials(Credential root, SecretCipher secrets) {
         this.root = root;
@@ -40,6 +41,11 @@ public final class UserCredentials implements Credentials {
      */
     public void setUsers(@Nullable AccessKeys known) {
         users = known;
+    }
+
+    /** Treats the users as unavailable whenever a condition is false. It must not block. */
+    void acceptUsersWhile(BooleanSupplier condition) {
+        isCurrent = condition;
     }
 
     @Override
@@ -72,7 +78,7 @@ public final class UserCredentials implements Credentials {
 
     private AccessKeys requireUsers() {
         AccessKeys known = users;
-        if (known == null) {
+        if (known == null || !isCurrent.getAsBoolean()) {
             throw S3Error.SERVICE_UNAVAILABLE.failure(
                     "The gateway has not read all access keys yet. Please try again.");
         }
@@ -127,12 +133,9 @@ public final class UserCredentials implements Credentials {
                 return source.temporary(accessKey, known.secret(), session);
             }
         }
-        AccessKeys read = users;
+        AccessKeys read = requireUsers();
         if (session.federated()) {
-            if (read == null) {
-                throw S3Error.SERVICE_UNAVAILABLE.failure(
-                        "The policies have not been read yet. Please try again.");
-            }
+
             return Credential.role(
                     accessKey,
                     known.secret(),
@@ -142,9 +145,7 @@ public final class UserCredentials implements Credentials {
                     read.federated(known.policyNames()));
         }
         IdentityPolicies policies =
-                (read == null
-                                ? Optional.<IdentityPolicies>empty()
-                                : read.role(session.role(), known.ownerId()))
+                read.role(session.role(), known.ownerId())
                         .orElseThrow(S3Error.INVALID_TOKEN::failure)
                         .restrictedBy(restrictions);
         return Credential.role(
@@ -154,17 +155,12 @@ public final class UserCredentials implements Credentials {
                         root.account(),
                         session,
                         policies.withSessionPolicy(known.policy()))
-                .with(read == null ? EntityLabels.NONE : read.labels(Entity.role(session.role())));
+                .with(read.labels(Entity.role(session.role())));
     }
 
     /** See {@link AccessKeys#policiesSinceMs}. */
     public long policiesSinceMs(Credential principal) {
-        AccessKeys known = users;
-        if (known == null) {
-            throw S3Error.SERVICE_UNAVAILABLE.failure(
-                    "The policies have not been read yet. Please try again.");
-        }
-        return known.policiesSinceMs(principal);
+        return requireUsers().policiesSinceMs(principal);
     }
 
     @Override

@@ -50,6 +50,14 @@ class AccessKeyLimitsTest {
                         COMMAND, EntityRow.of(Entity.role("role"), "role-id", "", "", 0), 0));
     }
 
+    @Test
+    void onlyRootIsAcceptedWhileTheUsersAreStale() {
+        credentials.acceptUsersWhile(() -> false);
+        assertThatThrownBy(() -> credential("key", KeyLimits.NONE, 0))
+                .hasMessageContaining("try again");
+        assertThat(credentials.find(ROOT.accessKey())).contains(ROOT);
+    }
+
     /** Returns the credential of a long-term key, or of its session of the given kind. */
     private Credential credential(String kind, KeyLimits limits, long nowMs) {
         String accessKey = "key" + keys.all().size();
