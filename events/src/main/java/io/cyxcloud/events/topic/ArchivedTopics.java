@@ -39,6 +39,8 @@ public final class ArchivedTopics {
 
     /**
      * The topics whose expired records are replaced by a baseline. That of the access log is empty.
+     * A topic that never expires has one only after a loss. The settlement journal has none,
+     * because a gap in it could repeat a payment.
      *
      * <p>Readers look up baselines in this order. That of the placements is then never the older
      * one, so they never get a placement without its release.
@@ -49,7 +51,11 @@ public final class ArchivedTopics {
                     Topics.SHARD_EVENTS,
                     Topics.CHUNK_EVENTS,
                     Topics.PLACEMENTS,
-                    Topics.ACCESS_LOG);
+                    Topics.ACCESS_LOG,
+                    Topics.BUCKET_EVENTS,
+                    Topics.DISK_EVENTS,
+                    Topics.IDENTITY_EVENTS,
+                    Topics.USAGE_EVENTS);
 
     private ArchivedTopics() {}
 

@@ -23,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,21 +48,33 @@ public final class UsageLog {
     /** An attempt is repeated if a baseline is replaced while it runs. */
     private static final int ATTEMPTS_MAX = 3;
 
+    private static final List<Topic<?>> OWNERS = List.of(Topics.BUCKET_EVENTS, Topics.DISK_EVENTS);
+
     private final KafkaAccess kafka;
 
     public UsageLog(KafkaAccess kafka) {
         this.kafka = kafka;
     }
 
+    /** Reads whole topics that never expire. Baselines replace any lost records. */
+    public void readAll(List<Topic<?>> topics, EventFeed.Sink sink) {
+        EventFeed feed = whole(topics);
+        try {
+            Baselines baselines = Baselines.find(kafka, topics);
+            if (baselines.end(new TopicPartition(Topics.USAGE_EVENTS.name(), 0)) > 0) {
+                LOG.warn("The archive has lost some usage statements. Totals lack their days");
+            }
+            feed.drainBaselines(baselines, sink);
+            feed.drain(sink);
+        } finally {
+            feed.closeIdle();
+        }
+    }
+
     /** Returns the day of the first bucket or disk event, or empty in a new cluster. */
     public Optional<Day> firstDay() {
         long[] firstMs = {Long.MAX_VALUE};
-        EventFeed owners = owners();
-        try {
-            owners.drain(entry -> firstMs[0] = Math.min(firstMs[0], entry.timestampMs()));
-        } finally {
-            owners.closeIdle();
-        }
+        readAll(OWNERS, entry -> firstMs[0] = Math.min(firstMs[0], entry.timestampMs()));
         return firstMs[0] == Long.MAX_VALUE ? Optional.empty() : Optional.of(Day.of(firstMs[0]));
     }
 
@@ -74,7 +89,13 @@ public final class UsageLog {
 
     private Baselines baselines() {
         return Baselines.find(
-                kafka, List.of(Topics.OBJECT_EVENTS, Topics.SHARD_EVENTS, Topics.ACCESS_LOG));
+                kafka,
+                List.of(
+                        Topics.OBJECT_EVENTS,
+                        Topics.SHARD_EVENTS,
+                        Topics.ACCESS_LOG,
+                        Topics.BUCKET_EVENTS,
+                        Topics.DISK_EVENTS));
     }
 
     private static void requireKept(DayRange days, Baselines baselines) {
@@ -124,7 +145,7 @@ public final class UsageLog {
             DayRange days, @Nullable Map<String, List<Long>> until, Baselines baselines)
             throws IOException {
         EventFeed uses = uses(days);
-        EventFeed owners = owners();
+        EventFeed owners = whole(OWNERS);
         try (DiskSizes sizes = new DiskSizes()) {
             Map<String, List<Long>> ends = until == null ? endOffsets(uses, owners) : until;
             for (Topic<?> topic : uses.incompleteTopics()) {
@@ -140,17 +161,19 @@ public final class UsageLog {
             }
             BucketOwnership buckets = new BucketOwnership();
             DiskAvailability disks = new DiskAvailability();
-            owners.drain(
-                    ends,
-                    entry -> {
+            ObjLongConsumer<EventFeed.Entry> apply =
+                    (entry, atMs) -> {
                         switch (entry.value()) {
-                            case BucketEvent event -> buckets.apply(event, entry.timestampMs());
-                            case DiskEvent event -> disks.apply(event, entry.timestampMs());
+                            case BucketEvent event -> buckets.apply(event, atMs);
+                            case DiskEvent event -> disks.apply(event, atMs);
                             default ->
                                     throw new IllegalStateException(
                                             "unexpected topic " + entry.topic());
                         }
-                    });
+                    };
+            // At time 0, because the events after a baseline can be older than it.
+            owners.drainBaselines(baselines, entry -> apply.accept(entry, 0));
+            owners.drain(ends, entry -> apply.accept(entry, entry.timestampMs()));
             UsageFold fold = new UsageFold(days, buckets, disks, sizes);
             EventFeed.Sink sink = entry -> fold.apply(entry.value(), entry.timestampMs());
             uses.drainBaselines(baselines, sink);
@@ -172,8 +195,9 @@ public final class UsageLog {
         return ends;
     }
 
-    private EventFeed owners() {
-        return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.DISK_EVENTS, 0L))
+    private EventFeed whole(List<Topic<?>> topics) {
+        return new EventFeed(
+                        kafka, topics.stream().collect(Collectors.toMap(topic -> topic, _ -> 0L)))
                 .requireComplete();
     }
 

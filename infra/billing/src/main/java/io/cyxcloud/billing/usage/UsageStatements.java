@@ -5,7 +5,6 @@ import io.cyxcloud.billing.usage.core.ClosedDays;
 import io.cyxcloud.billing.usage.core.DayRange;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
@@ -47,10 +46,7 @@ public final class UsageStatements {
     /** Reads the closed days, keeping the lines of wanted days only. */
     public ClosedDays read(Predicate<Day> requested) {
         ClosedDays days = new ClosedDays(requested);
-        EventTail<UsageEvent> tail =
-                new EventTail<>(kafka, Topics.USAGE_EVENTS, EventTail.From.BEGINNING)
-                        .requireComplete();
-        tail.drainAndClose((_, _, event) -> days.apply(event));
+        log.readAll(List.of(Topics.USAGE_EVENTS), entry -> days.apply((UsageEvent) entry.value()));
         return days;
     }
 

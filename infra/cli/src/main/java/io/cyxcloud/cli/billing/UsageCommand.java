@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.billing;
 
+import io.cyxcloud.billing.usage.UsageLog;
 import io.cyxcloud.billing.usage.UsageStatements;
 import io.cyxcloud.billing.usage.core.ClosedDays;
 import io.cyxcloud.billing.usage.core.DayRange;
@@ -8,7 +9,6 @@ import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
-import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.AccountKind;
@@ -155,14 +155,14 @@ public final class UsageCommand implements Callable<Integer> {
     /** Returns user names by owner id, including deleted users. */
     private static Map<String, String> userNames(KafkaAccess kafka) {
         Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
-        EventTail.readAll(
-                kafka,
-                Topics.IDENTITY_EVENTS,
-                (_, _, event) -> {
-                    if (event instanceof UserCreated created) {
-                        names.put(created.ownerId(), created.name());
-                    }
-                });
+        new UsageLog(kafka)
+                .readAll(
+                        List.of(Topics.IDENTITY_EVENTS),
+                        entry -> {
+                            if (entry.value() instanceof UserCreated created) {
+                                names.put(created.ownerId(), created.name());
+                            }
+                        });
         return names;
     }
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.context;
 
+import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -334,8 +335,13 @@ public final class ProcessContext implements AutoCloseable {
 
     /** Returns the time of the latest recovery. The first call blocks to read it from the log. */
     public long recoveredMs() {
+        return integrity().recoveredMs();
+    }
+
+    /** Returns the state of the log. Blocks like {@link #recoveredMs}. */
+    public IntegrityState integrity() {
         IntegrityView view = integrity;
-        return (view == null ? openIntegrity() : view).state().recoveredMs();
+        return (view == null ? openIntegrity() : view).state();
     }
 
     private IntegrityView openIntegrity() {

@@ -174,7 +174,9 @@ final class PlacementRole {
             parts.add(context.attachMetadata(service));
             ClusterFiles files =
                     parts.add(ClusterFiles.open(config, context, context.metadata(config)));
-            service.serveArchive(new FileArchive(files), ArchiveReaders::mayRead);
+            service.serveArchive(
+                    new FileArchive(files, () -> context.integrity().generation()),
+                    ArchiveReaders::mayRead);
             context.startup().await(service::startupProgress);
             Supplier<MetadataRoute> routes =
                     () -> new HttpRoute(List.of(endpoint), placementConfig.tls());

@@ -133,7 +133,9 @@ public final class ArchiveExpiry {
         stored.addAll(root.list(FileArchive.BASELINES));
         // By time. The log's beginning counts as an empty baseline of time 0.
         NavigableMap<Long, Long> generations = new TreeMap<>(Map.of(0L, generation));
-        files.markers().forEach(marker -> generations.put(marker.timeMs(), marker.generation()));
+        files.markers()
+                .forEach(marker ->
+                        generations.merge(marker.timeMs(), marker.generation(), Math::max));
         long activeMs = files.activeMs();
         NavigableSet<Long> usable = new TreeSet<>();
         for (var one : generations.tailMap(activeMs).entrySet()) {
@@ -149,11 +151,11 @@ public final class ArchiveExpiry {
         if (usable.isEmpty()) {
             count += deleteBaselines(stored, usable);
             stored.clear();
-            usable.add(write(folded, clockMs));
+            usable.add(write(folded, clockMs, lost));
         }
         long nextMs = Objects.requireNonNullElse(usable.lower(sinceMs), usable.first());
-        if (nextMs != activeMs) {
-            mark(new BaselineMarker(nextMs, generations.getOrDefault(nextMs, generation), true));
+        if (nextMs != activeMs || generations.getOrDefault(nextMs, generation) < generation) {
+            mark(new BaselineMarker(nextMs, generation, true));
         }
         count += deleteBaselines(stored, usable.tailSet(nextMs));
         if (retention.isZero()) {
@@ -171,7 +173,7 @@ public final class ArchiveExpiry {
         }
         long dueMs = clockMs.getAsLong() - retention.toMillis() / BASELINES_PER_RETENTION;
         if (usable.last() < dueMs && lacksRecordsBefore(usable.last(), dueMs, folded)) {
-            var _ = write(folded, clockMs);
+            var _ = write(folded, clockMs, lost);
         }
         return count;
     }
@@ -193,7 +195,10 @@ public final class ArchiveExpiry {
             boolean mayDiffer =
                     writtenIn < generation
                             && of.topic().equals(Topics.OBJECT_EVENTS)
-                            && end > of.start();
+                            && (end > of.start()
+                                    || files.list(of.directory()).slices(0, end).stream()
+                                            .anyMatch(slice ->
+                                                    slice.file().generation() > writtenIn));
             if (mayDiffer
                     || !isReadable(of, directory(timeMs, of, end), 0, end, lost)
                     || !isReadable(of, of.directory(), end, of.start(), lost)) {
@@ -218,7 +223,7 @@ public final class ArchiveExpiry {
     private boolean lacksRecordsBefore(long timeMs, long dueMs, List<Live> log) throws IOException {
         for (Live of : log) {
             for (Slice slice : files.list(of.directory()).slices(end(timeMs, of), Long.MAX_VALUE)) {
-                if (slice.file().latestMs() < dueMs) {
+                if (ArchivedTopics.expires(of.topic()) && slice.file().latestMs() < dueMs) {
                     return true;
                 }
             }
@@ -227,18 +232,37 @@ public final class ArchiveExpiry {
     }
 
     /** Writes a baseline, and returns its time. */
-    private long write(List<Live> log, LongSupplier clockMs)
+    private long write(List<Live> log, LongSupplier clockMs, Set<String> lost)
             throws IOException, InterruptedException {
         BaselineSource.Snapshot state = source.take();
         long timeMs = Math.min(state.timeMs(), clockMs.getAsLong() + CLOCK_LEAD_MS_MAX);
         for (Live of : log) {
-            long end = Math.max(of.start(), state.end(of.topic(), of.partition()));
-            if (end > 0) {
+            long end =
+                    ArchivedTopics.expires(of.topic())
+                            ? Math.max(of.start(), state.end(of.topic(), of.partition()))
+                            : isReadable(of, of.directory(), 0, of.start(), lost) ? 0 : of.start();
+            if (end > 0 && of.topic().equals(Topics.USAGE_EVENTS)) {
+                copyIntact(timeMs, of, end, lost);
+            } else if (end > 0) {
                 write(state, timeMs, of, end);
             }
         }
         mark(new BaselineMarker(timeMs, generation, false));
         return timeMs;
+    }
+
+    /** No store has the usage statements, so their baseline is the files that remain. */
+    private void copyIntact(long timeMs, Live of, long end, Set<String> lost) throws IOException {
+        String directory = directory(timeMs, of, end);
+        long at = 0;
+        for (Slice slice : files.list(of.directory()).slices(0, end)) {
+            if (!lost.contains(of.directory() + slice.file())) {
+                byte[] file = files.read(of.directory(), slice).orElseThrow().file().toArray();
+                files.add(directory, generation, at, slice.to(), timeMs, file);
+                at = slice.to();
+            }
+        }
+        files.add(directory, generation, at, end, timeMs, SegmentBuilder.encode(List.of()));
     }
 
     /** Each file takes one offset, and the last one all that remain. */

@@ -10,7 +10,7 @@ public interface BaselineSource {
         void accept(Object event) throws IOException;
     }
 
-    /** The versions, uploads, chunks and shards at one time. */
+    /** The metadata at one time. */
     interface Snapshot {
         /** Returns a time after every change in the state, Unix ms. */
         long timeMs();

@@ -6,15 +6,19 @@ import io.cyxcloud.backup.archive.core.SegmentIndex.Slice;
 import io.cyxcloud.backup.archive.core.SegmentName;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /**
  * The archive in a {@link BackupStore}, as files named {@code archive/TOPIC/PARTITION/} and a
@@ -34,14 +38,46 @@ public final class FileArchive implements LogArchive {
     private record Listing(SegmentIndex index, long expiresNs) {}
 
     private final BackupStore root;
+    private final LongSupplier logGeneration;
     private final Map<String, Listing> listings = new ConcurrentHashMap<>();
 
     public FileArchive(BackupStore root) {
+        this(root, () -> 0);
+    }
+
+    /** Opens an archive that serves a baseline only if it agrees with the log's generation. */
+    public FileArchive(BackupStore root, LongSupplier logGeneration) {
+        this.logGeneration = logGeneration;
         this.root = root;
     }
 
     @Override
     public Optional<Segment> find(Query query) throws IOException {
+        for (Query rest = query; rest.from() < rest.to(); ) {
+            try {
+                return findFirst(rest);
+            } catch (LostFileException e) {
+                // A lost file is a gap, except where a statement could silently lack its records.
+                if (query.baselineEnd() > 0
+                        || (ArchivedTopics.WITH_BASELINE.contains(query.topic())
+                                && Math.min(e.to, query.to())
+                                        > baselineEnd(
+                                                activeMs(), query.topic(), query.partition()))) {
+                    throw e;
+                }
+                rest =
+                        new Query(
+                                query.topic(),
+                                query.partition(),
+                                e.to,
+                                query.to(),
+                                query.sinceMs());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Segment> findFirst(Query query) throws IOException {
         String directory =
                 query.baselineEnd() == 0
                         ? directory(query.topic().baseName(), query.partition())
@@ -76,7 +112,12 @@ public final class FileArchive implements LogArchive {
 
     @Override
     public Optional<Baseline> baseline(Topic<?> topic, int partition) throws IOException {
-        long timeMs = activeMs();
+        BaselineMarker active = active();
+        long timeMs = active.timeMs();
+        if (timeMs > 0 && active.generation() < logGeneration.getAsLong()) {
+            throw new IOException(
+                    "the checkpoint leader has not checked the baseline since the recovery; try again");
+        }
         long end = baselineEnd(timeMs, topic, partition);
         return end == 0 ? Optional.empty() : Optional.of(new Baseline(end, timeMs));
     }
@@ -113,11 +154,16 @@ public final class FileArchive implements LogArchive {
 
     /** Returns the time of the baseline from which readers start, or 0. */
     long activeMs() throws IOException {
+        return active().timeMs();
+    }
+
+    private BaselineMarker active() throws IOException {
         return markers().stream()
                 .filter(BaselineMarker::isActive)
-                .mapToLong(BaselineMarker::timeMs)
-                .max()
-                .orElse(0);
+                .max(
+                        Comparator.comparingLong(BaselineMarker::timeMs)
+                                .thenComparingLong(BaselineMarker::generation))
+                .orElse(new BaselineMarker(0, 0, true));
     }
 
     /** Returns the offset at which a reader continues after the baseline of a time, or 0. */
@@ -160,7 +206,12 @@ public final class FileArchive implements LogArchive {
     }
 
     Optional<Segment> read(String directory, Slice slice) throws IOException {
-        Optional<byte[]> content = root.find(directory + slice.file());
+        Optional<byte[]> content;
+        try {
+            content = root.find(directory + slice.file());
+        } catch (OperatorException e) {
+            throw new LostFileException(e, slice.to());
+        }
         if (content.isPresent() && !digest(content.get()).equals(slice.file().digest())) {
             throw new DamagedFileException(directory + slice.file());
         }
@@ -169,6 +220,16 @@ public final class FileArchive implements LogArchive {
 
     private static String digest(byte[] content) {
         return Blake3.hash(content).toHex().substring(0, 16);
+    }
+
+    private static final class LostFileException extends IOException {
+        private static final long serialVersionUID = 1;
+        private final long to;
+
+        LostFileException(OperatorException cause, long to) {
+            super(cause.getMessage(), cause);
+            this.to = to;
+        }
     }
 
     static final class DamagedFileException extends IOException {

@@ -13,7 +13,12 @@ import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.placement.bucket.BucketTables;
 import io.cyxcloud.placement.chunk.ChunkChangelog;
+import io.cyxcloud.placement.identity.IdentityTables;
+import io.cyxcloud.placement.membership.core.DiskFold;
 import io.cyxcloud.placement.object.ObjectBaseline;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.store.Rows;
@@ -29,6 +34,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 
@@ -72,8 +79,21 @@ record CheckpointEvents(
     @Override
     public void read(Topic<?> topic, int partition, int partitionCount, BaselineSource.Sink sink)
             throws IOException, InterruptedException {
+        if (topic.equals(Topics.DISK_EVENTS)) {
+            ClusterMap[] last = {ClusterMap.EMPTY};
+            readRecords(Topics.CLUSTER_MAP, 0, map -> last[0] = map);
+            for (DiskInfo disk : last[0].disks()) {
+                for (Object event : DiskFold.baseline(disk, timeMs)) {
+                    sink.accept(event);
+                }
+            }
+            return;
+        }
         var kind =
-                topic.equals(Topics.OBJECT_EVENTS) ? AggregateKind.OBJECTS : AggregateKind.CHUNKS;
+                Stream.of(AggregateKind.values())
+                        .filter(one -> one.outputs().contains(topic))
+                        .findFirst()
+                        .orElse(AggregateKind.CHUNKS);
         for (StoreImage image : checkpoint.stores()) {
             // The object events keep their partition count when the stores grow.
             if (image.store().equals(kind.store())
@@ -111,28 +131,25 @@ record CheckpointEvents(
     private Translation translation(Topic<?> topic, int partition, Rows lookup) throws IOException {
         if (topic.equals(Topics.OBJECT_EVENTS)) {
             return new ObjectBaseline(partition, lookup)::events;
+        } else if (topic.equals(Topics.BUCKET_EVENTS)) {
+            return BucketTables::baseline;
+        } else if (topic.equals(Topics.IDENTITY_EVENTS)) {
+            return IdentityTables::baseline;
         } else if (topic.equals(Topics.PLACEMENTS)) {
             return ofChunks((chunk, row) -> ChunkChangelog.placement(chunk, row).stream().toList());
         } else if (topic.equals(Topics.CHUNK_EVENTS)) {
             return ofChunks(ChunkChangelog::health);
         }
         // Only a placement has the shard size, and it may be folded after the acknowledgements.
-        int count = checkpoint.endOffsets().getOrDefault(topic.baseName(), List.of()).size();
-        var decoder = RecordDecoder.strict(Topics.PLACEMENTS, () -> count);
         var codec = AvroCodec.strict(PlacementEvent.class);
-        for (BackupFile file : checkpoint.records()) {
-            backup.read(
-                    file,
-                    LogBackup.RECORDS,
-                    record -> {
-                        if (record.topic().equals(Topics.PLACEMENTS.baseName())
-                                && record.partition() == partition
-                                && decoder.read(record.toConsumerRecord()).orElse(null)
-                                        instanceof ChunkPlaced placed) {
-                            lookup.put(codec, key(placed.chunk()), placed);
-                        }
-                    });
-        }
+        readRecords(
+                Topics.PLACEMENTS,
+                partition,
+                event -> {
+                    if (event instanceof ChunkPlaced placed) {
+                        lookup.put(codec, key(placed.chunk()), placed);
+                    }
+                });
         return ofChunks((chunk, row) ->
                 ChunkChangelog.shards(
                         chunk,
@@ -141,6 +158,23 @@ record CheckpointEvents(
                                 lookup.find(codec, key(chunk)) instanceof ChunkPlaced placed
                                         ? placed.shardSizeBytes()
                                         : 0));
+    }
+
+    private <T> void readRecords(Topic<T> topic, int partition, Consumer<T> sink)
+            throws IOException {
+        int count = checkpoint.endOffsets().getOrDefault(topic.baseName(), List.of()).size();
+        var decoder = RecordDecoder.strict(topic, () -> count);
+        for (BackupFile file : checkpoint.records()) {
+            backup.read(
+                    file,
+                    LogBackup.RECORDS,
+                    record -> {
+                        if (record.topic().equals(topic.baseName())
+                                && record.partition() == partition) {
+                            decoder.read(record.toConsumerRecord()).ifPresent(sink);
+                        }
+                    });
+        }
     }
 
     private static Translation ofChunks(BiFunction<ChunkId, byte[], List<?>> events) {

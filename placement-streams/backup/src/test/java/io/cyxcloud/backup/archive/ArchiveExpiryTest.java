@@ -10,7 +10,9 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.Baselines;
+import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LogArchive.Baseline;
+import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
@@ -18,6 +20,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +41,7 @@ class ArchiveExpiryTest {
     private static final DiskId DISK = new DiskId("n0");
 
     private final Files store = new Files();
-    private final FileArchive archive = new FileArchive(store);
+    private final FileArchive archive = new FileArchive(store, () -> this.generation);
     private final List<ShardEvent> state = new ArrayList<>();
     private final Set<String> lost = new HashSet<>();
     private Topic<?> topic = SHARDS;
@@ -131,6 +134,49 @@ class ArchiveExpiryTest {
         inKafka = 1;
         var _ = expire(900);
         assertThat(archive.markers()).containsExactly(new BaselineMarker(900, 1, false));
+    }
+
+    @Test
+    void readersWaitUntilABaselineAgreesWithTheRecoveredLog() throws Exception {
+        topic = Topics.OBJECT_EVENTS;
+        append(100);
+        state.clear();
+        var _ = expire(700) + expire(2_000);
+        generation = 1;
+        assertThatThrownBy(this::baselines).hasMessageContaining("since the recovery");
+        var _ = expire(2_100);
+        assertThat(archive.baseline(topic, 0)).contains(new Baseline(10, 700));
+
+        // The events that were derived again have left Kafka before the leader looks.
+        generation = 2;
+        archive.add(directory(), 2, 5, end, 2_150, SegmentBuilder.encode(List.of()));
+        var _ = expire(2_200);
+        assertThat(archive.baseline(topic, 0)).contains(new Baseline(10, 2_200));
+    }
+
+    @Test
+    void usageStatementsGetABaselineOfTheirIntactFilesAfterALoss() throws Exception {
+        topic = Topics.USAGE_EVENTS;
+        for (; end < 4; end++) {
+            var record = new LoggedRecord(topic.baseName(), 0, end, 1, null, null, List.of());
+            archive.add(directory(), 0, end, end + 1, 1, SegmentBuilder.encode(List.of(record)));
+        }
+        var _ = expire(9_000);
+        assertThat(archive.markers()).isEmpty();
+
+        lost.addAll(List.of(store.list("").get(1), store.list("").get(3)));
+        var query = new LogArchive.Query(topic, 0, 1, end, 0);
+        assertThatThrownBy(() -> archive.find(query)).hasMessage("damaged");
+        var _ = expire(9_100);
+        assertThat(archive.find(query).orElseThrow().from()).isEqualTo(2);
+        List<Long> offsets = new ArrayList<>();
+        baselines()
+                .read(
+                        new TopicPartition(topic.name(), 0),
+                        records -> records.forEach(one -> offsets.add(one.offset())));
+        assertThat(offsets).containsExactly(0L, 2L);
+        store.stepsLeft = 0;
+        assertThat(expire(99_000)).isZero();
     }
 
     @Test
@@ -241,12 +287,15 @@ class ArchiveExpiryTest {
     }
 
     /** Fails after a number of changes. */
-    private static final class Files implements BackupStore {
+    private final class Files implements BackupStore {
         private final NavigableMap<String, byte[]> files = new TreeMap<>();
         private int stepsLeft = Integer.MAX_VALUE;
 
         @Override
         public Optional<byte[]> find(String name) throws IOException {
+            if (lost.contains(name)) {
+                throw new OperatorException("damaged");
+            }
             return Optional.ofNullable(files.get(name));
         }
 

@@ -3,12 +3,15 @@ package io.cyxcloud.placement.projection;
 import io.cyxcloud.events.log.Baselines;
 import io.cyxcloud.events.log.SkippedOffsets;
 import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.Table;
+import io.cyxcloud.placement.projection.core.Tables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,18 @@ import org.slf4j.LoggerFactory;
  */
 final class BaselineLoad {
     private static final Logger LOG = LoggerFactory.getLogger(BaselineLoad.class);
+
+    /** The topics that have a baseline only after a loss, and the tables that it replaces. */
+    static final Map<Topic<?>, List<Table>> AFTER_LOSS =
+            Map.of(
+                    Topics.BUCKET_EVENTS,
+                    List.of(Tables.BUCKETS),
+                    Topics.IDENTITY_EVENTS,
+                    List.of(Tables.USERS),
+                    Topics.DISK_EVENTS,
+                    List.of(),
+                    Topics.USAGE_EVENTS,
+                    List.of());
 
     private BaselineLoad() {}
 
@@ -39,7 +54,16 @@ final class BaselineLoad {
             ProjectionBatch.RecordFolder recordFolder)
             throws SQLException {
         LOG.info("loading objects, uploads, chunks and shards from the archive's baselines");
-        List<String> topics = ProjectedTopics.STATE.stream().map(Topic::name).toList();
+        List<String> topics =
+                new ArrayList<>(ProjectedTopics.STATE.stream().map(Topic::name).toList());
+        List<Table> tables = new ArrayList<>(ProjectedTopics.STATE_TABLES);
+        AFTER_LOSS.forEach((topic, replaced) -> {
+            var partition = new TopicPartition(topic.name(), 0);
+            if (positions.getOrDefault(partition, 0L) < baselines.end(partition)) {
+                topics.add(topic.name());
+                tables.addAll(replaced);
+            }
+        });
         Map<TopicPartition, OffsetAdvance> steps = new HashMap<>();
         positions.forEach((partition, position) -> {
             if (topics.contains(partition.topic())) {
@@ -49,11 +73,14 @@ final class BaselineLoad {
         ProjectionPositions.advance(database, steps); // First: a reset locks in this order too.
         try (Statement statement = database.createStatement()) {
             statement.execute(
-                    ProjectedTopics.STATE_TABLES.stream()
+                    tables.stream()
                             .map(Table::name)
                             .collect(Collectors.joining(", ", "truncate ", "")));
         }
         for (TopicPartition partition : steps.keySet()) {
+            if (partition.topic().equals(Topics.DISK_EVENTS.name())) {
+                continue; // Their table lists only events that happened.
+            }
             baselines.read(
                     partition,
                     records -> RowChangeWriter.write(database, recordFolder.fold(records)));

@@ -14,6 +14,7 @@ import io.cyxcloud.placement.projection.core.ProjectedTopics;
 import io.cyxcloud.placement.projection.core.ProjectedTopics.ProjectedTopic;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,11 +104,12 @@ final class ProjectionLogReader implements AutoCloseable {
      */
     Map<TopicPartition, Long> skipExpired(Connection database, Map<TopicPartition, Long> positions)
             throws SQLException {
-        if (Baselines.findAfter(kafka, ProjectedTopics.STATE, positions).partitions().isEmpty()) {
+        List<Topic<?>> topics = new ArrayList<>(ProjectedTopics.STATE);
+        topics.addAll(BaselineLoad.AFTER_LOSS.keySet());
+        if (Baselines.findAfter(kafka, topics, positions).partitions().isEmpty()) {
             return positions;
         }
-        return BaselineLoad.run(
-                database, Baselines.find(kafka, ProjectedTopics.STATE), positions, recordFolder);
+        return BaselineLoad.run(database, Baselines.find(kafka, topics), positions, recordFolder);
     }
 
     /**

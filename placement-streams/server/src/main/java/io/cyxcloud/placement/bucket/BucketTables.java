@@ -17,6 +17,7 @@ import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.placement.api.query.BucketReply;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
@@ -54,6 +55,26 @@ public final class BucketTables {
     @Nullable
     public BucketRow bucket(String name) {
         return rows.find(BUCKET, BucketKeys.bucket(name));
+    }
+
+    /** Returns the event that restores a bucket from its row; none for other rows. */
+    public static List<BucketEvent> baseline(byte[] key, byte[] value) {
+        if (key[0] != BucketKeys.bucket("").get()[0]) {
+            return List.of();
+        }
+        BucketRow row = BUCKET.decode(value);
+        return List.of(
+                new BucketUndeleted(
+                        row.lastCommand(),
+                        row.name(),
+                        row.bucket(),
+                        row.owner(),
+                        row.location(),
+                        row.createdMs(),
+                        row.rules(),
+                        row.accessChangedMs(),
+                        row.createdMs(),
+                        RequestOrigin.UNKNOWN));
     }
 
     /** Returns the name of every bucket. */

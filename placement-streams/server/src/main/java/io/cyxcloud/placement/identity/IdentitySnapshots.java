@@ -37,7 +37,7 @@ final class IdentitySnapshots {
     /** A page ends with the event that reaches this size. Fewer changes start no snapshot. */
     private static final int PAGE_BYTES = 128 << 10;
 
-    private static final AvroCodec<IdentityEvent> EVENT = AvroCodec.strict(IdentityEvent.class);
+    static final AvroCodec<IdentityEvent> EVENT = AvroCodec.strict(IdentityEvent.class);
     private static final String LIVE_BYTES = "live";
     private static final String CHANGED_BYTES = "changed";
     private static final String POLICY_CHARS = "policies";

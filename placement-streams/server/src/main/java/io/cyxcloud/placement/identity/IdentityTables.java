@@ -197,6 +197,14 @@ public final class IdentityTables {
                 (_, row) -> ENTITY.decode(row));
     }
 
+    /** Returns the event that creates a user from its row; none for other rows. */
+    public static List<IdentityEvent> baseline(byte[] key, byte[] value) {
+        return key[0] == IdentityKeys.subject("").get()[0]
+                        && IdentitySnapshots.EVENT.decode(value) instanceof UserCreated user
+                ? List.of(user)
+                : List.of();
+    }
+
     /** Returns all users, sorted by name. */
     public List<UserRow> users() {
         List<UserRow> users = new ArrayList<>();

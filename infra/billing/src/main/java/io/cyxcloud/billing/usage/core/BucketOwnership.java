@@ -28,6 +28,11 @@ public final class BucketOwnership {
             }
             case BucketDeleted deleted -> presence(deleted.bucket()).set(atMs, false);
             case BucketUndeleted undeleted -> {
+                if (!byId.containsKey(undeleted.bucket())) { // Its creation precedes the baseline.
+                    byId.put(
+                            undeleted.bucket(), new OwnedBucket(undeleted.owner(), new Presence()));
+                    presence(undeleted.bucket()).set(0, false);
+                }
                 presence(undeleted.bucket()).set(atMs, true);
                 byName.computeIfAbsent(undeleted.name(), _ -> new TreeMap<>())
                         .put(atMs, undeleted.bucket());

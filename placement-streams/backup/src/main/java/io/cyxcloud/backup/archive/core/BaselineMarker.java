@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * The name of a file which states that all partitions of a baseline were written.
  *
  * @param timeMs identifies the baseline; Unix ms
- * @param generation that of the log whose state it has
+ * @param generation that of the latest log which is known to agree with it
  * @param isActive whether readers start from it, unless a later one is active too
  */
 public record BaselineMarker(long timeMs, long generation, boolean isActive) {

@@ -53,10 +53,15 @@ final class BucketRows {
                             Tables.BUCKET_ID.is(deleted.bucket().value()),
                             Tables.DELETED_AT.is(deleted.atMs()));
             case BucketUndeleted undeleted ->
-                    out.update(
+                    out.put(
                             Tables.BUCKETS,
                             Tables.BUCKET_ID.is(undeleted.bucket().value()),
-                            Tables.DELETED_AT.is(null));
+                            Tables.NAME.is(undeleted.name()),
+                            Tables.OWNER_ID.is(undeleted.owner()),
+                            Tables.LOCATION.is(undeleted.location()),
+                            Tables.VERSIONING.is(DiskRows.lower(undeleted.rules().versioning())),
+                            Tables.OBJECT_LOCK.is(undeleted.rules().objectLock()),
+                            Tables.CREATED_AT.is(undeleted.createdMs()));
             case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketConfigured _,

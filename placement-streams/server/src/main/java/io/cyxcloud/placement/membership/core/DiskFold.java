@@ -54,6 +54,23 @@ public final class DiskFold {
         return new ClusterMap(epoch, List.copyOf(disks.values()), map.rebalancePaused());
     }
 
+    /** Returns events after which a disk is known, and its shards are as available as now. */
+    public static List<DiskEvent> baseline(DiskInfo disk, long atMs) {
+        DiskId id = disk.id();
+        var joined =
+                new DiskJoined(id, disk.location(), disk.endpoint(), disk.capacityBytes(), atMs);
+        return switch (disk.health()) {
+            case FAILED -> List.of(joined, new DiskFailed(id, "", atMs));
+            case OFFLINE ->
+                    List.of(
+                            joined,
+                            disk.hasAdminState(AdminStateKind.REMOVED)
+                                    ? new DiskRemoved(id, atMs)
+                                    : new DiskOffline(id, atMs));
+            case HEALTHY, DEGRADED, SUSPECTED, DRAINING, MAINTENANCE -> List.of(joined);
+        };
+    }
+
     private static DiskInfo diskAfter(@Nullable DiskInfo old, DiskEvent event, long epoch) {
         if (event instanceof DiskJoined joined) {
             AdminState adminState =
