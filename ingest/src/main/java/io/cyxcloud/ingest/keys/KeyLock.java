@@ -78,7 +78,7 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
     /** Encrypts a key. The nonce and salt are both newly generated, so the pair is never reused. */
     byte[] encrypt(byte[] key, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
-        return crypt(Cipher.ENCRYPT_MODE, key, passphrase, nonce, associated);
+        return crypt(Cipher.ENCRYPT_MODE, key, derive(passphrase), nonce, associated);
     }
 
     /**
@@ -87,25 +87,26 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
      */
     byte[] decrypt(byte[] encrypted, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
-        return crypt(Cipher.DECRYPT_MODE, encrypted, passphrase, nonce, associated);
+        return crypt(Cipher.DECRYPT_MODE, encrypted, derive(passphrase), nonce, associated);
     }
 
-    private byte[] crypt(int mode, byte[] in, byte[] passphrase, byte[] nonce, byte[] associated)
-            throws GeneralSecurityException {
+    static byte[] crypt(int mode, byte[] in, SecretKey lock, byte[] nonce, byte[] associated) throws GeneralSecurityException {
+Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+cipher.init(mode, lock, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
+cipher.updateAAD(associated);
+return cipher.doFinal(in);
+}
+
+SecretKey derive(byte[] passphrase) throws GeneralSecurityException {
         byte[] stretched = stretch(passphrase);
         try {
-            SecretKey lock =
-                    KDF.getInstance("HKDF-SHA256")
+            return KDF.getInstance("HKDF-SHA256")
                             .deriveKey(
                                     "AES",
                                     HKDFParameterSpec.ofExtract()
                                             .addIKM(stretched)
                                             .thenExpand(PURPOSE, DataKey.KEY_BYTES));
-            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(mode, lock, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
-            cipher.updateAAD(associated);
-            return cipher.doFinal(in);
-        } finally {
+            } finally {
             Arrays.fill(stretched, (byte) 0);
         }
     }

@@ -42,6 +42,9 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.jobs.replication.Trouble;
+import io.cyxcloud.machine.core.KeyProtection;
+import io.cyxcloud.machine.disk.RosterFile;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.query.ChunkCount;
 import io.cyxcloud.placement.api.query.MetadataTable;
@@ -54,6 +57,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -317,7 +321,7 @@ public final class ClusterStatusReader implements AutoCloseable {
         List<String> faults = new ArrayList<>(findings.get());
         described.flatMap(Brokers::mismatch).map(CountMismatch::finding).ifPresent(faults::add);
         return new ClusterStatus(
-                nowMs,
+                nowMs, keyProtection(),
                 nodes.map(),
                 nodes.disks(countAgeMs),
                 count.map(one ->
@@ -413,7 +417,16 @@ public final class ClusterStatusReader implements AutoCloseable {
         }
     }
 
-    private HealthVerdict roles() {
+    private String keyProtection() {
+Optional<RunDirectory> server = RunDirectory.containing(config.gateway().credentials());
+try {
+return server.isEmpty() ? "" : KeyProtection.describe(RosterFile.read(server.get().rosterFile()));
+} catch (IOException e) {
+return "It is unknown whether a cluster secret protects the disks.";
+}
+}
+
+private HealthVerdict roles() {
         return feed.last().orElse(Folded.NONE).roles();
     }
 

@@ -1,10 +1,14 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.machine.peer.PeerAdmin;
+import io.cyxcloud.machine.peer.StoredKeys;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.server.machine.LocalServer;
+import io.cyxcloud.server.machine.ServerEnvironment;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -27,7 +31,17 @@ public final class ServerOptions {
         return BrokerOptions.of(data).data();
     }
 
-    /** Returns a client of a server, and throws {@link OperatorException} if there is none. */
+    /** Calls {@link StoredKeys#newestKeyFile} with this process's cluster secret. */
+public static Path readableKeyFile(List<Path> copies) throws IOException {
+return StoredKeys.newestKeyFile(copies, ServerEnvironment.clusterSecret(System.getenv()));
+}
+
+/** Returns a key file, or a decrypted copy if its disk has it only in encrypted form. */
+public static Path readableKeyFile(Path file) throws IOException {
+return Files.exists(file) ? file : readableKeyFile(List.of(file));
+}
+
+/** Returns a client of a server, and throws {@link OperatorException} if there is none. */
     public static PeerAdmin admin(Optional<LocalServer> server) throws IOException {
         if (server.isEmpty()) {
             throw new OperatorException(

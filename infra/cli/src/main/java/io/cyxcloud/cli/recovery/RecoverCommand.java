@@ -5,6 +5,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.reconcile.LostChanges;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.DiskEndpoint;
@@ -175,7 +176,8 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new OperatorException("specify either directories or --disk, not both");
         }
         try {
-            if (isRunning) {
+            keyFile = keyFile == null ? null : ServerOptions.readableKeyFile(keyFile);
+if (isRunning) {
                 recoverRunning();
             } else if (isOfServers) {
                 recoverServer();
@@ -263,11 +265,7 @@ public final class RecoverCommand implements Callable<Integer> {
             try (DiskSet locked = DiskSet.open(forShards, forMetadata)) {
                 recovery.check(locked.storedRoster(), self.number());
                 Path keys =
-                        Optional.ofNullable(keyFile)
-                                .or(() -> SharedFiles.newestKeyFile(locked.healthy()))
-                                .orElseThrow(() ->
-                                        new OperatorException(
-                                                "no disk has an intact key file: use --key-file"));
+                        keyFile != null ? keyFile : ServerOptions.readableKeyFile(disks.stream().map(Disk::keyFile).toList());
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
                 var _ = restoreServer(config, disks, locked.storedRoster(), List::of);

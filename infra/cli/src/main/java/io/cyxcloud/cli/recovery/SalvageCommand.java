@@ -2,6 +2,7 @@ package io.cyxcloud.cli.recovery;
 
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.cli.options.EndpointOptions;
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.keys.ClientKey;
@@ -146,17 +147,17 @@ public final class SalvageCommand implements Callable<Integer> {
         }
     }
 
-    private Path keyFile(List<Path> disks) {
+    private Path keyFile(List<Path> disks) throws IOException {
         if (givenKeyFile != null) {
-            return givenKeyFile;
+            return ServerOptions.readableKeyFile(givenKeyFile);
         }
         List<Path> roots = new ArrayList<>(directories);
         disks.forEach(shards -> roots.add(shards.resolve("../..").normalize()));
-        return roots.stream()
+        List<Path> copies = roots.stream()
                 .flatMap(directory -> Disk.in(directory).stream())
                 .map(Disk::keyFile)
-                .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                .orElse(Path.of("data/keys/master.key"));
+                .distinct().toList();
+return copies.isEmpty() ? Path.of("data/keys/master.key") : ServerOptions.readableKeyFile(copies);
     }
 
     private KeyRing keys(Path keyFile) throws IOException {

@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
             "CYXCLOUD_ROOT_ACCESS_KEY and CYXCLOUD_ROOT_SECRET_KEY set the root credentials, and"
                     + " CYXCLOUD_JOIN_TOKEN the token. With the suffix _FILE, each names a file."
                     + " MINIO_ROOT_USER and MINIO_ROOT_PASSWORD work too.",
-            "Examples:",
+            "CYXCLOUD_CLUSTER_SECRET, its _FILE, or the systemd credential cluster-secret encrypts the keys on the disks. To change it, start once with the old one, or none, in CYXCLOUD_CLUSTER_SECRET_PREVIOUS.",
+"Examples:",
             "  cyxcloud server /mnt/d{1...4}",
             "  cyxcloud server --join TOKEN /mnt/d1 /mnt/d2"
         })

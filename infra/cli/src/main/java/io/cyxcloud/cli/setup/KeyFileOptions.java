@@ -56,7 +56,11 @@ abstract class KeyFileOptions {
         }
     }
 
-    KeyAccess access() {
+    KeySet read(@Nullable Passphrase passphrase) throws IOException {
+return KeyFile.read(ServerOptions.readableKeyFile(access().file()), passphrase);
+}
+
+KeyAccess access() {
         return file == null ? ofCluster() : new KeyAccess(file, Optional.empty());
     }
 
@@ -106,7 +110,7 @@ abstract class KeyFileOptions {
             return usesApi()
                     ? admin.call(KeyApi.LIST, new None()).keys()
                     : KeyApi.Key.allOf(
-                            open(passphrase -> KeyFile.read(access().file(), passphrase)));
+                            open(this::read));
         }
 
         Instant rotate(String name, Duration delay) throws IOException, InterruptedException {

@@ -344,7 +344,7 @@ public final class KeysCommand implements Callable<Integer> {
                 key.open(currentPassphrase -> {
                     List<String> lines =
                             KeyShares.split(
-                                    KeyFile.read(key.access().file(), currentPassphrase),
+                                    key.read( currentPassphrase),
                                     shares,
                                     threshold);
                     DurableFiles.createDirectories(directory);

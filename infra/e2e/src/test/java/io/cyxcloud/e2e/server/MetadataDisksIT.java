@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server with three disks gets three metadata directories. */
+/** A server with three disks gets three metadata directories and a cluster secret. */
 @Tag("faults")
 class MetadataDisksIT {
     private static final String BUCKET = "moved";
@@ -52,11 +52,13 @@ class MetadataDisksIT {
             server.requireNoWarnings();
             server.kill();
 
-            ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
+            var theft = new DiskTheft(server, directory);
+ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
             server.start(options);
             server.awaitReady();
-            objects.put("erased", OBJECT_BYTES);
-            awaitStatus(server, "HEALTHY", "in sync on m1-d4, m1-d5, m1-d6", "any 1 disk");
+            theft.prepare(objects);
+objects.put("erased", OBJECT_BYTES);
+            awaitStatus(server, "HEALTHY", "in sync on m1-d4, m1-d5, m1-d6", "any 1 disk", "encrypts the keys on every disk");
             var _ = server.output("object", "purge", BUCKET, "erased", "--yes", "--now", "--wait");
             for (Path path : server.disks()) {
                 assertThat(Disk.in(path).orElseThrow().log()).doesNotExist();
@@ -72,6 +74,7 @@ class MetadataDisksIT {
             objects.put("after", OBJECT_BYTES);
             var _ = server.output("machine", "drain", "m1-d5");
             server.stop();
+theft.attempt(List.of(ssds.get(0), ssds.get(1), directory.resolve("lost")));
 
             List<String> recover = new ArrayList<>(List.of("recover", "--yes", "--damaged"));
             Stream.concat(server.disks().stream(), ssds.stream().limit(2))

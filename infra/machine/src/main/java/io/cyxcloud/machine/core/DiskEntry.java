@@ -2,6 +2,7 @@ package io.cyxcloud.machine.core;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -15,6 +16,7 @@ import java.util.UUID;
  * @param logSlot the {@link PortBlock} slot of its log replica, or {@link #NO_LOG_SLOT}
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
  * @param metadataOnly whether it was formatted as a metadata directory, which stores no shards
+ * @param secretId names the cluster secret that encrypts its keys; empty if none is known to
  */
 public record DiskEntry(
         int number,
@@ -25,11 +27,12 @@ public record DiskEntry(
         String mountPoint,
         int logSlot,
         long logStamp,
-        boolean metadataOnly) {
+        boolean metadataOnly, String secretId) {
     public static final int NO_LOG_SLOT = -1;
 
     public DiskEntry {
-        requireNonNull(id, "id");
+        secretId = Objects.requireNonNullElse(secretId, "");
+requireNonNull(id, "id");
         requireNonNull(state, "state");
         requireNonNull(fileSystem, "fileSystem");
         requireNonNull(path, "path");
@@ -40,7 +43,16 @@ public record DiskEntry(
         }
     }
 
-    /** Returns the entry in another state. A retired disk stays retired. */
+    /** Creates the entry of a disk whose keys are not known to be encrypted. */
+public DiskEntry(int number, UUID id, DiskState state, String fileSystem, String path, String mountPoint, int logSlot, long logStamp, boolean metadataOnly) {
+this(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, "");
+}
+
+public DiskEntry withSecretId(String next) {
+return new DiskEntry(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, next);
+}
+
+/** Returns the entry in another state. A retired disk stays retired. */
     public DiskEntry withState(DiskState next) {
         return state == DiskState.RETIRED
                 ? this
@@ -53,12 +65,12 @@ public record DiskEntry(
                         mountPoint,
                         logSlot,
                         logStamp,
-                        metadataOnly);
+                        metadataOnly, secretId);
     }
 
     public DiskEntry withLogSlot(int slot) {
         return new DiskEntry(
-                number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly);
+                number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly, secretId);
     }
 
     /** Returns the entry with a higher stamp. A lower one has no effect. */
@@ -72,7 +84,7 @@ public record DiskEntry(
                 mountPoint,
                 logSlot,
                 Math.max(logStamp, stamp),
-                metadataOnly);
+                metadataOnly, secretId);
     }
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
@@ -85,6 +97,6 @@ public record DiskEntry(
                 newMountPoint,
                 logSlot,
                 logStamp,
-                metadataOnly);
+                metadataOnly, secretId);
     }
 }

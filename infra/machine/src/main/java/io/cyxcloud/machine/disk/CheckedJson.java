@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 /** JSON objects with a {@code crc32c} field that covers the compact form of the other fields. */
 public final class CheckedJson {
     private static final String CHECKSUM = "crc32c";
-    private static final int SIZE_BYTES_MAX = 4 << 20;
+    private static final int SIZE_BYTES_MAX = 6 << 20; // a ledger of 4 MiB in Base64
 
     private CheckedJson() {}
 

@@ -219,7 +219,7 @@ public record RunDirectory(Path root) {
     }
 
     /** Returns the possible parents of run directories, the preferred one first. */
-    private static List<Path> bases(Map<String, String> environment) {
+    public static List<Path> bases(Map<String, String> environment) {
         List<Path> bases = new ArrayList<>();
         // systemd separates several directories with colons
         String service = environment.getOrDefault("RUNTIME_DIRECTORY", "").split(":", -1)[0];

@@ -2,6 +2,7 @@ package io.cyxcloud.machine.peer;
 
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.peer.PeerCall.Gossip;
@@ -20,7 +21,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -58,7 +61,7 @@ public final class Joiner {
             int s3Port,
             String address,
             RunDirectory run,
-            DiskSet disks)
+            DiskSet disks, ClusterSecret secret)
             throws IOException {
         Function<InetSocketAddress, Applicant> applicant =
                 sponsor ->
@@ -69,8 +72,10 @@ public final class Joiner {
                                         : OwnAddress.detect(address),
                                 ports,
                                 s3Port);
-        Gossip cluster = awaitAdmission(argument, applicant);
-        return new Joined(cluster.roster(), SharedFiles.received(run, disks, cluster.committed()));
+        Map<UUID, StoredKeys> derived = new HashMap<>();
+Function<UUID, StoredKeys> stored = id -> derived.computeIfAbsent(id, _ -> new StoredKeys(secret, id));
+Gossip cluster = awaitAdmission(argument, applicant, stored);
+        return new Joined(cluster.roster(), SharedFiles.received(run, disks, stored.apply(cluster.roster().cluster()), cluster.committed()));
     }
 
     /**
@@ -94,12 +99,13 @@ public final class Joiner {
     }
 
     private static Gossip awaitAdmission(
-            String argument, Function<InetSocketAddress, Applicant> applicant) throws IOException {
+            String argument, Function<InetSocketAddress, Applicant> applicant, Function<UUID, StoredKeys> stored) throws IOException {
         long endNs = System.nanoTime() + WAIT_MAX.toNanos();
         String reported = "";
         while (true) {
             try {
-                return apply(read(argument), applicant);
+                JoinToken token = read(argument);
+return apply(token, stored.apply(token.cluster()).secretId(), applicant);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());
                 if (System.nanoTime() - endNs >= 0) {
@@ -120,7 +126,7 @@ public final class Joiner {
     }
 
     /** Tries every address, because a machine that was down may not know the token yet. */
-    private static Gossip apply(JoinToken token, Function<InetSocketAddress, Applicant> applicant)
+    private static Gossip apply(JoinToken token, String secretId, Function<InetSocketAddress, Applicant> applicant)
             throws IOException {
         PeerClient client = new PeerClient(PeerSockets.pinned(token.fingerprint()));
         List<String> failures = new ArrayList<>();
@@ -128,7 +134,7 @@ public final class Joiner {
         int foreignCount = 0;
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
-            JoinRequest request = new JoinRequest(token.secret(), applicant.apply(address));
+            JoinRequest request = new JoinRequest(token.secret(), secretId, applicant.apply(address));
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

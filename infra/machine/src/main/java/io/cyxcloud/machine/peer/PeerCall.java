@@ -42,7 +42,8 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** Asks whether a port is open. With {@code opens}, an excluded machine opens it briefly. */
     record PortQuery(int port, boolean opens) {}
 
-    record JoinRequest(String secret, Applicant applicant) {}
+    /** Has the token's secret, and the id of the applicant's cluster secret or an empty text. */
+record JoinRequest(String secret, String secretId, Applicant applicant) {}
 
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}

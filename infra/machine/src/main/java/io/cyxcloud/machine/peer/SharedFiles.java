@@ -1,10 +1,13 @@
 package io.cyxcloud.machine.peer;
 
+import static io.cyxcloud.machine.peer.StoredKeys.LEDGER;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.disk.CheckedJson;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RunDirectory;
@@ -40,26 +43,30 @@ import org.slf4j.LoggerFactory;
 /**
  * This machine's copies of the CAs, the key file and the root credentials. Each disk and the run
  * directory have the checksummed {@link Ledger}, and the plain files of its committed state. The
- * plain files are derived: roles read those in the run directory, and offline tools those on a
- * disk. A change reaches the disks before the run directory. Blocking and thread-safe.
+ * plain files are derived: roles read those in the run directory, and offline tools those on a disk, unless {@link StoredKeys} withholds them. A change reaches the disks before the run directory. Blocking and thread-safe.
  */
 public final class SharedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SharedFiles.class);
-    private static final String LEDGER = "keys/shared.json";
+    
 
     private final RunDirectory run;
     private final DiskSet disks;
+private final StoredKeys stored;
     private final LocalCertificates certificates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
     private volatile Ledger ledger;
 
+/** The shared directories whose last write succeeded. */
+private final Set<Path> written = ConcurrentHashMap.newKeySet();
+
     /** The certificate and key for S3 clients, relative to a shared directory. */
     private volatile List<String> endpointFiles = List.of();
 
-    private SharedFiles(RunDirectory run, DiskSet disks, Ledger ledger) {
+    private SharedFiles(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger) {
         this.run = run;
         this.disks = disks;
+this.stored = stored;
         this.ledger = ledger;
         this.certificates = new LocalCertificates(run.pki(), Clock.systemUTC());
     }
@@ -70,7 +77,7 @@ public final class SharedFiles {
      * @param passphrase the file with which to lock the key file; the empty path for none
      */
     public static SharedFiles create(
-            RunDirectory run, DiskSet disks, RootCredentials root, Path passphrase)
+            RunDirectory run, DiskSet disks, StoredKeys stored, RootCredentials root, Path passphrase)
             throws IOException {
         clear(run);
         var _ = run.secrets().createMissing(() -> root);
@@ -81,51 +88,50 @@ public final class SharedFiles {
                         "CyxCloud endpoint authority",
                         Clock.systemUTC());
         Revision first = new Revision(Ballot.FIRST, SharedState.of(read(run.shared())));
-        return start(run, disks, Ledger.of(first));
+        return start(run, disks, stored, Ledger.of(first));
     }
 
     /** Stores the files that a joining machine has received, in the run directory only. */
-    static SharedFiles received(RunDirectory run, DiskSet disks, Revision committed)
+    static SharedFiles received(RunDirectory run, DiskSet disks, StoredKeys stored, Revision committed)
             throws IOException {
         clear(run);
-        return start(run, disks, Ledger.of(committed));
+        return start(run, disks, stored, Ledger.of(committed));
     }
 
     /**
      * Reads the newest state from the disks, and rewrites copies that are older or damaged.
      *
-     * @throws OperatorException if no copy is intact
+     * @throws OperatorException if no copy is intact, or the secret is missing or wrong
      */
-    public static SharedFiles open(RunDirectory run, DiskSet disks) throws IOException {
-        List<Ledger> copies = new CopyOnWriteArrayList<>();
-        disks.writeToAll(disk -> readLedger(disk.shared()).ifPresent(copies::add));
-        if (Files.exists(run.shared().resolve(LEDGER))) {
-            readLedger(run.shared()).ifPresent(copies::add);
-        }
-        Ledger newest =
-                copies.stream()
-                        .reduce(Ledger::merge)
+    public static SharedFiles open(RunDirectory run, DiskSet disks, ClusterSecret secret) throws IOException {
+StoredKeys stored = new StoredKeys(secret, disks.identity().orElseThrow().cluster());
+List<StoredKeys.Copy> copies = new CopyOnWriteArrayList<>();
+disks.writeToAll(disk -> readLedger(disk.shared()).ifPresent(copies::add));
+if (Files.exists(run.shared().resolve(LEDGER))) {
+readLedger(run.shared()).ifPresent(copies::add);
+}
+Ledger newest = stored.newest(copies)
                         .orElseThrow(() ->
                                 new OperatorException(
                                         "no disk has an intact cluster/%s, which holds the cluster's keys. Copy it from another machine of the cluster, or from a backup"
                                                 .formatted(LEDGER)));
         disks.writeToAll(disk -> {
-            write(disk.shared(), newest);
-            writeLocal(run, disk.shared(), List.of());
+            stored.writeToDisk(disk.shared(), newest);
+writeLocal(run, stored, disk.shared(), List.of());
         });
-        return start(run, disks, newest);
+        return start(run, disks, stored, newest);
     }
 
-    private static SharedFiles start(RunDirectory run, DiskSet disks, Ledger ledger)
+    private static SharedFiles start(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger)
             throws IOException {
-        SharedFiles files = new SharedFiles(run, disks, ledger);
+        SharedFiles files = new SharedFiles(run, disks, stored, ledger);
         files.restoreRunDirectory();
         disks.listen(
                 new DiskSet.Listener() {
                     @Override
                     public void added(Disk disk) {
                         // It may have missed a change since it was given its copy.
-                        Thread.startVirtualThread(files::refreshDisks);
+                        Thread.startVirtualThread(() -> {files.refreshDisks(); files.listeners.forEach(Runnable::run);});
                     }
 
                     @Override
@@ -134,18 +140,21 @@ public final class SharedFiles {
         return files;
     }
 
-    /** Returns an intact copy of the newest key file on stopped disks. Changes nothing. */
-    public static Optional<Path> newestKeyFile(List<Disk> disks) {
-        return disks.stream()
-                .flatMap(disk -> readLedger(disk.shared()).stream())
-                .reduce(Ledger::merge)
-                .map(newest -> newest.committed().state().files().get(SharedState.KEY_FILE))
-                .flatMap(text ->
-                        disks.stream()
-                                .map(Disk::keyFile)
-                                .filter(file -> has(file, text))
-                                .findFirst());
-    }
+    /** Returns whether the disks' copies are encrypted. */
+public boolean isEncrypted() {
+return !stored.secretId().isEmpty();
+}
+
+/** Notes the secret in the entries of the disks that have been written with it. */
+MachineEntry withSecretId(MachineEntry self) {
+MachineEntry next = self;
+for (Disk disk : disks.healthy()) {
+if (written.contains(disk.shared())) {
+next = next.withDisk(disk.number(), entry -> entry.withSecretId(stored.secretId()));
+}
+}
+return next;
+}
 
     /** Returns whether a file is one of the plain files, which only a server may change. */
     public static boolean isCopy(Path file) {
@@ -154,8 +163,14 @@ public final class SharedFiles {
 
     /** Creates or updates the copy in the shared directory of a disk that is not in service. */
     public void copyTo(Path directory) throws IOException {
-        write(directory, ledger);
-        writeLocal(run, directory, endpointFiles);
+        copyTo(directory, ledger);
+}
+
+private void copyTo(Path directory, Ledger next) throws IOException {
+written.remove(directory);
+stored.writeToDisk(directory, next);
+written.add(directory);
+writeLocal(run, stored, directory, endpointFiles);
     }
 
     /**
@@ -184,7 +199,7 @@ public final class SharedFiles {
             List<Map<String, String>> copies = new CopyOnWriteArrayList<>();
             disks.writeToAll(disk -> {
                 try {
-                    copies.add(read(disk.shared(), names));
+                    copies.add(stored.readOwn(disk.shared(), names));
                 } catch (IOException e) {
                     LOG.debug("cannot read the endpoint's certificate on {}", disk, e);
                 }
@@ -201,7 +216,7 @@ public final class SharedFiles {
 
     /** Recreates whatever is missing from the run directory, and renews certificates when due. */
     public synchronized void restoreRunDirectory() throws IOException {
-        write(run.shared(), ledger);
+        writeRunDirectory(ledger);
         certificates.renew();
     }
 
@@ -240,7 +255,7 @@ public final class SharedFiles {
                 return next;
             }
             disks.writeToAll(disk -> store(disk, next));
-            write(run.shared(), next);
+            writeRunDirectory(next);
             ledger = next;
         }
         listeners.forEach(Runnable::run);
@@ -252,7 +267,7 @@ public final class SharedFiles {
         return read(directory, SharedState.FILES);
     }
 
-    private static Map<String, String> read(Path directory, Iterable<String> names)
+    static Map<String, String> read(Path directory, Iterable<String> names)
             throws IOException {
         Map<String, String> files = new TreeMap<>();
         for (String name : names) {
@@ -282,37 +297,28 @@ public final class SharedFiles {
 
     private void store(Disk disk, Ledger next) throws IOException {
         if (!keyless.contains(disk)) {
-            write(disk.shared(), next);
-            writeLocal(run, disk.shared(), endpointFiles);
+            copyTo(disk.shared(), next);
         }
     }
 
     /** Writes the files that other machines do not share. A full disk works without them. */
-    private static void writeLocal(RunDirectory run, Path directory, List<String> copied) {
+    private static void writeLocal(RunDirectory run, StoredKeys stored, Path directory, List<String> copied) {
         try {
             writeIfDifferent(
                     directory.resolve(RunDirectory.POINTER),
                     run.root().toAbsolutePath().toString());
-            write(directory, read(run.shared(), copied));
+            stored.writeOwn(directory, read(run.shared(), copied));
         } catch (IOException e) {
             LOG.debug("cannot update {}", directory, e);
         }
     }
 
-    private static void write(Path directory, Ledger ledger) throws IOException {
-        Path file = directory.resolve(LEDGER);
-        writeIfDifferent(file, CheckedJson.encode(ledger));
-        write(directory, ledger.committed().state().files());
-        // The remains of an interrupted write could hold a destroyed key.
-        try (DirectoryStream<Path> remains =
-                Files.newDirectoryStream(file.resolveSibling("."), ".*.part")) {
-            for (Path remnant : remains) {
-                Files.deleteIfExists(remnant);
-            }
-        }
-    }
+    private void writeRunDirectory(Ledger next) throws IOException {
+stored.writeLedger(run.shared(), next);
+write(run.shared(), next.committed().state().files());
+}
 
-    private static boolean has(Path file, String text) {
+static boolean has(Path file, String text) {
         byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
         try (InputStream in = Files.newInputStream(file)) {
             return Arrays.equals(in.readNBytes(wanted.length + 1), wanted);
@@ -329,14 +335,13 @@ public final class SharedFiles {
         DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
     }
 
-    private static Optional<Ledger> readLedger(Path directory) {
-        Path file = directory.resolve(LEDGER);
-        try {
-            return Optional.of(CheckedJson.read(file, Ledger.class));
-        } catch (IOException e) {
-            LOG.warn("{} is missing or damaged, so another copy is used", file);
-            return Optional.empty();
-        }
+    private static Optional<StoredKeys.Copy> readLedger(Path directory) {
+Path file = directory.resolve(LEDGER);
+Optional<StoredKeys.Copy> copy = StoredKeys.Copy.read(file);
+if (copy.isEmpty()) {
+LOG.warn("{} is missing or damaged, so another copy is used", file);
+}
+return copy;
     }
 
     /** Removes what an interrupted first start has left, which may be from another CA. */

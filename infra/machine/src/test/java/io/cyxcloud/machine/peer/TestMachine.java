@@ -6,6 +6,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.disk.RunDirectory;
@@ -43,6 +44,7 @@ final class TestMachine implements AutoCloseable, Departures {
 
     List<String> peers = List.of();
     Clock clock = Clock.systemUTC();
+ClusterSecret secret = ClusterSecret.NONE;
 
     private @Nullable DiskSet disks;
     private @Nullable RunDirectory run;
@@ -62,14 +64,15 @@ final class TestMachine implements AutoCloseable, Departures {
 
     TestMachine found() throws IOException {
         UUID id = reserve();
-        files = SharedFiles.create(run(), disks(), ROOT, Path.of(""));
+        UUID cluster = UUID.randomUUID();
+files = SharedFiles.create(run(), disks(), new StoredKeys(secret, cluster), ROOT, Path.of(""));
         return activate(
-                Roster.of(UUID.randomUUID(), MachineEntry.of(1, id, address, PORTS, S3_PORT)), id);
+                Roster.of(cluster, MachineEntry.of(1, id, address, PORTS, S3_PORT)), id);
     }
 
     TestMachine join(String token) throws IOException {
         UUID id = reserve();
-        Joiner.Joined joined = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks());
+        Joiner.Joined joined = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
         files = joined.files();
         return activate(joined.roster(), id);
     }
@@ -77,7 +80,7 @@ final class TestMachine implements AutoCloseable, Departures {
     /** Is admitted, and stops before it has formatted a disk. */
     void crashWhileJoining(String token) throws IOException {
         UUID id = reserve();
-        var _ = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks());
+        var _ = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
         close();
     }
 
@@ -88,7 +91,7 @@ final class TestMachine implements AutoCloseable, Departures {
         disks = DiskSet.open(List.of(disk(1), disk(2)), List.of());
         UUID id = disks().identity().orElseThrow().id();
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
-        files = SharedFiles.open(run(), disks());
+        files = SharedFiles.open(run(), disks(), secret);
         return activate(disks().storedRoster(), id);
     }
 

@@ -28,7 +28,7 @@ public final class ConfigLoader {
     private static final Pattern OTHER_VARIABLES =
             Pattern.compile(
                     ConfigKey.ENVIRONMENT_PREFIX
-                            + "(JAVA_OPTS|MEMORY|LOGS_FORMAT|SERVER_LOG|(JOIN_TOKEN|ROOT_(ACCESS|SECRET)_KEY)(_FILE)?"
+                            + "(JAVA_OPTS|MEMORY|LOGS_FORMAT|SERVER_LOG|(JOIN_TOKEN|CLUSTER_SECRET(_PREVIOUS)?|ROOT_(ACCESS|SECRET)_KEY)(_FILE)?"
                             + "|IMAGE|NETWORK|(GRAFANA_)?PORT|.*PORT_\\d.*|.*SERVICE_(HOST|PORT).*)");
 
     private final Map<String, String> origins = new HashMap<>();

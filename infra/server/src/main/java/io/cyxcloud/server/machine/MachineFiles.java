@@ -6,6 +6,7 @@ import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterFile;
 import io.cyxcloud.machine.disk.RosterStore;
@@ -15,6 +16,7 @@ import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.machine.peer.PeerService;
 import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.machine.peer.StableNames;
+import io.cyxcloud.machine.peer.StoredKeys;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.RootCredentials;
@@ -59,14 +61,16 @@ record MachineFiles(
      * @throws OperatorException if a directory, a port or the join token cannot be used
      */
     static MachineFiles open(MachineOptions options, CyxConfig config) throws IOException {
-        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
+        ClusterSecret secret = ServerEnvironment.clusterSecret(options.environment());
+DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
         MachineFiles files;
         try {
-            Optional<MachineIdentity> identity = disks.identity();
+            secret.check(disks, RunDirectory.bases(options.environment()).getFirst()).forEach(LOG::warn);
+Optional<MachineIdentity> identity = disks.identity();
             files =
                     identity.isPresent()
-                            ? reopen(options, config, disks, identity.get())
-                            : create(options, config, disks);
+                            ? reopen(options, config, disks, secret, identity.get())
+                            : create(options, config, disks, secret);
         } catch (IOException | RuntimeException e) {
             disks.close();
             throw e;
@@ -85,7 +89,7 @@ record MachineFiles(
     }
 
     private static MachineFiles reopen(
-            MachineOptions options, CyxConfig config, DiskSet disks, MachineIdentity identity)
+            MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret, MachineIdentity identity)
             throws IOException {
         Roster stored = disks.storedRoster();
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
@@ -112,12 +116,12 @@ record MachineFiles(
         }
         requireFreePorts(config, ports(config).orElse(self.ports()), self.memberDisks());
         RunDirectory run = RunDirectory.create(options.environment(), identity.id());
-        SharedFiles shared = SharedFiles.open(run, disks);
+        SharedFiles shared = SharedFiles.open(run, disks, secret);
         return new MachineFiles(
                 disks, run, RosterStore.open(disks, run, identity, stored), shared, false);
     }
 
-    private static MachineFiles create(MachineOptions options, CyxConfig config, DiskSet disks)
+    private static MachineFiles create(MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret)
             throws IOException {
         if (!options.resume().isEmpty()) {
             throw new OperatorException(
@@ -148,14 +152,15 @@ record MachineFiles(
             RootCredentials root =
                     ServerEnvironment.rootCredentials(options.environment())
                             .orElseGet(RootCredentials::random);
-            shared = SharedFiles.create(run, disks, root, config.ingest().keyPassphrase());
+            UUID cluster = UUID.randomUUID();
+shared = SharedFiles.create(run, disks, new StoredKeys(secret, cluster), root, config.ingest().keyPassphrase());
             roster =
                     Roster.of(
-                            UUID.randomUUID(),
+                            cluster,
                             MachineEntry.of(1, id, OwnAddress.detect(address), ports, s3Port));
         } else {
             Joiner.Joined joined =
-                    Joiner.join(options.joinToken(), id, ports, s3Port, address, run, disks);
+                    Joiner.join(options.joinToken(), id, ports, s3Port, address, run, disks, secret);
             shared = joined.files();
             roster = joined.roster();
         }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the cluster's state, from its log and metadata.
  *
  * @param atMs the time of the snapshot, in Unix ms
+ * @param keyProtection a sentence on the cluster secret; empty unless read on a server
  * @param redundancy null if the metadata service did not respond
  * @param stored null if the metadata service did not respond
  * @param purges null if the metadata service did not respond
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles whether a gateway, a worker and repair are ready
  */
 public record ClusterStatus(
-        long atMs,
+        long atMs, String keyProtection,
         ClusterMap map,
         List<DiskStatus> disks,
         @Nullable RedundancySummary redundancy,
@@ -56,8 +57,7 @@ public record ClusterStatus(
     /** Returns the status of a cluster of which nothing is known but the findings. */
     public static ClusterStatus unknown(long atMs, HealthVerdict findings) {
         return new ClusterStatus(
-                atMs,
-                ClusterMap.EMPTY,
+                atMs, "", ClusterMap.EMPTY,
                 List.of(),
                 null,
                 null,
@@ -130,7 +130,8 @@ public record ClusterStatus(
         if (!disks.isEmpty()) {
             lines.addAll(protection().lines());
         }
-        return lines;
+        if (!keyProtection.isEmpty()) {lines.add(keyProtection);}
+return lines;
     }
 
     /** Disks on one file system each report all of its free space. */

@@ -151,7 +151,7 @@ public final class TestServer implements AutoCloseable {
         return List.copyOf(disks);
     }
 
-    /** Sets additional environment variables for the following starts. */
+    /** Sets additional environment variables for the following starts and commands. */
     public void setEnvironment(Map<String, String> variables) {
         environment = Map.copyOf(variables);
     }
@@ -184,7 +184,6 @@ public final class TestServer implements AutoCloseable {
         report("starting " + this);
         ProcessBuilder builder = builder(arguments, javaFlags);
         builder.environment().put(ServerLog.VARIABLE, "-"); // a failure shows the details
-        builder.environment().putAll(environment);
         builder.environment().put("CYXCLOUD_ROOT_ACCESS_KEY", ROOT.accessKey());
         builder.environment().put("CYXCLOUD_ROOT_SECRET_KEY", ROOT.secret());
         process = new CommandProcess(outputFile(startCount), builder);
@@ -296,7 +295,8 @@ public final class TestServer implements AutoCloseable {
         builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
 
-        return builder;
+        builder.environment().putAll(environment);
+return builder;
     }
 
     private Path outputFile(int start) {
