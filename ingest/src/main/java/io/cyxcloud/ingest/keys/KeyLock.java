@@ -90,23 +90,24 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
         return crypt(Cipher.DECRYPT_MODE, encrypted, derive(passphrase), nonce, associated);
     }
 
-    static byte[] crypt(int mode, byte[] in, SecretKey lock, byte[] nonce, byte[] associated) throws GeneralSecurityException {
-Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-cipher.init(mode, lock, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
-cipher.updateAAD(associated);
-return cipher.doFinal(in);
-}
+    static byte[] crypt(int mode, byte[] in, SecretKey lock, byte[] nonce, byte[] associated)
+            throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, lock, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
+        cipher.updateAAD(associated);
+        return cipher.doFinal(in);
+    }
 
-SecretKey derive(byte[] passphrase) throws GeneralSecurityException {
+    SecretKey derive(byte[] passphrase) throws GeneralSecurityException {
         byte[] stretched = stretch(passphrase);
         try {
             return KDF.getInstance("HKDF-SHA256")
-                            .deriveKey(
-                                    "AES",
-                                    HKDFParameterSpec.ofExtract()
-                                            .addIKM(stretched)
-                                            .thenExpand(PURPOSE, DataKey.KEY_BYTES));
-            } finally {
+                    .deriveKey(
+                            "AES",
+                            HKDFParameterSpec.ofExtract()
+                                    .addIKM(stretched)
+                                    .thenExpand(PURPOSE, DataKey.KEY_BYTES));
+        } finally {
             Arrays.fill(stretched, (byte) 0);
         }
     }

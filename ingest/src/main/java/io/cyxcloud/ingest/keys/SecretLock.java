@@ -30,7 +30,9 @@ public final class SecretLock {
     /** Derives the key, which takes about 0.1 s. */
     public SecretLock(String secret, UUID cluster) {
         try {
-            key = KeyLock.parse(COST, cluster.toString().replace("-", "")).derive(secret.getBytes(UTF_8));
+            key =
+                    KeyLock.parse(COST, cluster.toString().replace("-", ""))
+                            .derive(secret.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -46,8 +48,15 @@ public final class SecretLock {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
-            byte[] encrypted = KeyLock.crypt(Cipher.ENCRYPT_MODE, text.getBytes(UTF_8), key, nonce, associated.getBytes(UTF_8));
-            return Base64.getEncoder().encodeToString(nonce) + Base64.getEncoder().encodeToString(encrypted);
+            byte[] encrypted =
+                    KeyLock.crypt(
+                            Cipher.ENCRYPT_MODE,
+                            text.getBytes(UTF_8),
+                            key,
+                            nonce,
+                            associated.getBytes(UTF_8));
+            return Base64.getEncoder().encodeToString(nonce)
+                    + Base64.getEncoder().encodeToString(encrypted);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -57,7 +66,13 @@ public final class SecretLock {
     public Optional<String> decrypt(String encrypted, String associated) {
         try {
             byte[] all = Base64.getDecoder().decode(encrypted);
-            byte[] text = KeyLock.crypt(Cipher.DECRYPT_MODE, Arrays.copyOfRange(all, NONCE_BYTES, all.length), key, Arrays.copyOf(all, NONCE_BYTES), associated.getBytes(UTF_8));
+            byte[] text =
+                    KeyLock.crypt(
+                            Cipher.DECRYPT_MODE,
+                            Arrays.copyOfRange(all, NONCE_BYTES, all.length),
+                            key,
+                            Arrays.copyOf(all, NONCE_BYTES),
+                            associated.getBytes(UTF_8));
             return Optional.of(new String(text, UTF_8));
         } catch (AEADBadTagException | IllegalArgumentException _) {
             return Optional.empty();

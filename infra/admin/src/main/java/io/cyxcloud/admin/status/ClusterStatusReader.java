@@ -321,7 +321,8 @@ public final class ClusterStatusReader implements AutoCloseable {
         List<String> faults = new ArrayList<>(findings.get());
         described.flatMap(Brokers::mismatch).map(CountMismatch::finding).ifPresent(faults::add);
         return new ClusterStatus(
-                nowMs, keyProtection(),
+                nowMs,
+                keyProtection(),
                 nodes.map(),
                 nodes.disks(countAgeMs),
                 count.map(one ->
@@ -418,15 +419,17 @@ public final class ClusterStatusReader implements AutoCloseable {
     }
 
     private String keyProtection() {
-Optional<RunDirectory> server = RunDirectory.containing(config.gateway().credentials());
-try {
-return server.isEmpty() ? "" : KeyProtection.describe(RosterFile.read(server.get().rosterFile()));
-} catch (IOException e) {
-return "It is unknown whether a cluster secret protects the disks.";
-}
-}
+        Optional<RunDirectory> server = RunDirectory.containing(config.gateway().credentials());
+        try {
+            return server.isEmpty()
+                    ? ""
+                    : KeyProtection.describe(RosterFile.read(server.get().rosterFile()));
+        } catch (IOException e) {
+            return "It is unknown whether a cluster secret protects the disks.";
+        }
+    }
 
-private HealthVerdict roles() {
+    private HealthVerdict roles() {
         return feed.last().orElse(Folded.NONE).roles();
     }
 

@@ -41,7 +41,8 @@ class StatusReportTest {
                         .toList();
         ClusterStatus status =
                 new ClusterStatus(
-                        0, "",
+                        0,
+                        "",
                         ClusterMap.EMPTY,
                         disks,
                         RedundancySummary.of(List.of(), 0, true),

@@ -32,16 +32,16 @@ public final class ServerOptions {
     }
 
     /** Calls {@link StoredKeys#newestKeyFile} with this process's cluster secret. */
-public static Path readableKeyFile(List<Path> copies) throws IOException {
-return StoredKeys.newestKeyFile(copies, ServerEnvironment.clusterSecret(System.getenv()));
-}
+    public static Path readableKeyFile(List<Path> copies) throws IOException {
+        return StoredKeys.newestKeyFile(copies, ServerEnvironment.clusterSecret(System.getenv()));
+    }
 
-/** Returns a key file, or a decrypted copy if its disk has it only in encrypted form. */
-public static Path readableKeyFile(Path file) throws IOException {
-return Files.exists(file) ? file : readableKeyFile(List.of(file));
-}
+    /** Returns a key file, or a decrypted copy if its disk has it only in encrypted form. */
+    public static Path readableKeyFile(Path file) throws IOException {
+        return Files.exists(file) ? file : readableKeyFile(List.of(file));
+    }
 
-/** Returns a client of a server, and throws {@link OperatorException} if there is none. */
+    /** Returns a client of a server, and throws {@link OperatorException} if there is none. */
     public static PeerAdmin admin(Optional<LocalServer> server) throws IOException {
         if (server.isEmpty()) {
             throw new OperatorException(

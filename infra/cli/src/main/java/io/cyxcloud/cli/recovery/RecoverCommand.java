@@ -20,7 +20,6 @@ import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterFile;
 import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
-import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -37,7 +36,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +175,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         try {
             keyFile = keyFile == null ? null : ServerOptions.readableKeyFile(keyFile);
-if (isRunning) {
+            if (isRunning) {
                 recoverRunning();
             } else if (isOfServers) {
                 recoverServer();
@@ -265,7 +263,10 @@ if (isRunning) {
             try (DiskSet locked = DiskSet.open(forShards, forMetadata)) {
                 recovery.check(locked.storedRoster(), self.number());
                 Path keys =
-                        keyFile != null ? keyFile : ServerOptions.readableKeyFile(disks.stream().map(Disk::keyFile).toList());
+                        keyFile != null
+                                ? keyFile
+                                : ServerOptions.readableKeyFile(
+                                        disks.stream().map(Disk::keyFile).toList());
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
                 var _ = restoreServer(config, disks, locked.storedRoster(), List::of);

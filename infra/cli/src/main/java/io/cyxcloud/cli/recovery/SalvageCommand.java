@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -153,11 +152,15 @@ public final class SalvageCommand implements Callable<Integer> {
         }
         List<Path> roots = new ArrayList<>(directories);
         disks.forEach(shards -> roots.add(shards.resolve("../..").normalize()));
-        List<Path> copies = roots.stream()
-                .flatMap(directory -> Disk.in(directory).stream())
-                .map(Disk::keyFile)
-                .distinct().toList();
-return copies.isEmpty() ? Path.of("data/keys/master.key") : ServerOptions.readableKeyFile(copies);
+        List<Path> copies =
+                roots.stream()
+                        .flatMap(directory -> Disk.in(directory).stream())
+                        .map(Disk::keyFile)
+                        .distinct()
+                        .toList();
+        return copies.isEmpty()
+                ? Path.of("data/keys/master.key")
+                : ServerOptions.readableKeyFile(copies);
     }
 
     private KeyRing keys(Path keyFile) throws IOException {

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
                     + " CYXCLOUD_JOIN_TOKEN the token. With the suffix _FILE, each names a file."
                     + " MINIO_ROOT_USER and MINIO_ROOT_PASSWORD work too.",
             "CYXCLOUD_CLUSTER_SECRET, its _FILE, or the systemd credential cluster-secret encrypts the keys on the disks. To change it, start once with the old one, or none, in CYXCLOUD_CLUSTER_SECRET_PREVIOUS.",
-"Examples:",
+            "Examples:",
             "  cyxcloud server /mnt/d{1...4}",
             "  cyxcloud server --join TOKEN /mnt/d1 /mnt/d2"
         })

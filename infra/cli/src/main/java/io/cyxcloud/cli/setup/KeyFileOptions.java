@@ -57,10 +57,10 @@ abstract class KeyFileOptions {
     }
 
     KeySet read(@Nullable Passphrase passphrase) throws IOException {
-return KeyFile.read(ServerOptions.readableKeyFile(access().file()), passphrase);
-}
+        return KeyFile.read(ServerOptions.readableKeyFile(access().file()), passphrase);
+    }
 
-KeyAccess access() {
+    KeyAccess access() {
         return file == null ? ofCluster() : new KeyAccess(file, Optional.empty());
     }
 
@@ -109,8 +109,7 @@ KeyAccess access() {
         List<KeyApi.Key> list() throws IOException, InterruptedException {
             return usesApi()
                     ? admin.call(KeyApi.LIST, new None()).keys()
-                    : KeyApi.Key.allOf(
-                            open(this::read));
+                    : KeyApi.Key.allOf(open(this::read));
         }
 
         Instant rotate(String name, Duration delay) throws IOException, InterruptedException {

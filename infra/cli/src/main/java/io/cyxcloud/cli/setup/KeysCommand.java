@@ -343,10 +343,7 @@ public final class KeysCommand implements Callable<Integer> {
         List<Path> written =
                 key.open(currentPassphrase -> {
                     List<String> lines =
-                            KeyShares.split(
-                                    key.read( currentPassphrase),
-                                    shares,
-                                    threshold);
+                            KeyShares.split(key.read(currentPassphrase), shares, threshold);
                     DurableFiles.createDirectories(directory);
                     List<Path> files = new ArrayList<>();
                     for (String line : lines) {

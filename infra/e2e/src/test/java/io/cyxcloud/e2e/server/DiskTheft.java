@@ -23,7 +23,8 @@ final class DiskTheft {
 
     private final TestServer server;
     private final Path directory;
-    private final List<String> forbidden = new ArrayList<>(List.of("PRIVATE KEY", "cyx-kek", "aws_secret"));
+    private final List<String> forbidden =
+            new ArrayList<>(List.of("PRIVATE KEY", "cyx-kek", "aws_secret"));
     private final String clusterSecret = newSecret();
     private final String body = newSecret();
 
@@ -31,14 +32,20 @@ final class DiskTheft {
     DiskTheft(TestServer server, Path directory) throws IOException {
         this.server = server;
         this.directory = directory;
-        String setup = """
+        String setup =
+                """
                 users: {shop: {keys: [{accessKey: shop-web, secret: "%s"}]}}
                 targets: {hook: {address: "http://127.0.0.1:1/%s", authToken: "%s"}}
-                """.formatted(newSecret(), newSecret(), newSecret());
-        server.setEnvironment(Map.of(
-                "CYXCLOUD_CLUSTER_SECRET", clusterSecret,
-                "CYXCLOUD_CLUSTER_SECRET_PREVIOUS", "none",
-                "CYXCLOUD_MACHINE_INIT", Files.writeString(directory.resolve("setup.yaml"), setup).toString()));
+                """
+                        .formatted(newSecret(), newSecret(), newSecret());
+        server.setEnvironment(
+                Map.of(
+                        "CYXCLOUD_CLUSTER_SECRET",
+                        clusterSecret,
+                        "CYXCLOUD_CLUSTER_SECRET_PREVIOUS",
+                        "none",
+                        "CYXCLOUD_MACHINE_INIT",
+                        Files.writeString(directory.resolve("setup.yaml"), setup).toString()));
     }
 
     /** Stores objects in the running server, and notes its keys. Later commands have no secret. */
@@ -47,7 +54,8 @@ final class DiskTheft {
         var _ = objects.put(VISIBLE_NAME, body.getBytes(ISO_8859_1));
         var _ = objects.put("large", body.repeat(10_000).getBytes(ISO_8859_1));
         var run = server.local().run();
-        assertThat(server.output()).contains("credentials in " + run.credentials(), "encrypts the keys on every disk");
+        assertThat(server.output())
+                .contains("credentials in " + run.credentials(), "encrypts the keys on every disk");
         forbid(HexFormat.of().parseHex(Files.readString(run.keyFile()).strip().split(" ", -1)[2]));
         for (String key : List.of("pki/ca.key", "endpoint/ca.key")) {
             String pem = Files.readString(run.shared().resolve(key)).replaceAll("-.*-|\\s", "");
@@ -70,7 +78,11 @@ final class DiskTheft {
         assertThat(sawName).isTrue();
 
         Path loot = directory.resolve("salvaged");
-        String[] salvage = Stream.concat(Stream.of("salvage", "--to=" + loot), server.disks().stream().map(Path::toString)).toArray(String[]::new);
+        String[] salvage =
+                Stream.concat(
+                                Stream.of("salvage", "--to=" + loot),
+                                server.disks().stream().map(Path::toString))
+                        .toArray(String[]::new);
         assertThat(server.run(salvage).errors()).contains("the cluster secret is missing");
         assertThat(loot).doesNotExist();
         server.setEnvironment(Map.of("CYXCLOUD_CLUSTER_SECRET", clusterSecret));
@@ -100,7 +112,9 @@ final class DiskTheft {
         forbidden.add(new String(secret, ISO_8859_1));
         forbidden.add(HexFormat.of().formatHex(secret));
         for (int shift = 0; shift < 3; shift++) {
-            forbidden.add(Base64.getEncoder().encodeToString(Arrays.copyOfRange(secret, shift, shift + 24)));
+            forbidden.add(
+                    Base64.getEncoder()
+                            .encodeToString(Arrays.copyOfRange(secret, shift, shift + 24)));
         }
     }
 }

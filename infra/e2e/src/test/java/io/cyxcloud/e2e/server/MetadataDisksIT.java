@@ -53,12 +53,17 @@ class MetadataDisksIT {
             server.kill();
 
             var theft = new DiskTheft(server, directory);
-ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
+            ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
             server.start(options);
             server.awaitReady();
             theft.prepare(objects);
-objects.put("erased", OBJECT_BYTES);
-            awaitStatus(server, "HEALTHY", "in sync on m1-d4, m1-d5, m1-d6", "any 1 disk", "encrypts the keys on every disk");
+            objects.put("erased", OBJECT_BYTES);
+            awaitStatus(
+                    server,
+                    "HEALTHY",
+                    "in sync on m1-d4, m1-d5, m1-d6",
+                    "any 1 disk",
+                    "encrypts the keys on every disk");
             var _ = server.output("object", "purge", BUCKET, "erased", "--yes", "--now", "--wait");
             for (Path path : server.disks()) {
                 assertThat(Disk.in(path).orElseThrow().log()).doesNotExist();
@@ -74,7 +79,7 @@ objects.put("erased", OBJECT_BYTES);
             objects.put("after", OBJECT_BYTES);
             var _ = server.output("machine", "drain", "m1-d5");
             server.stop();
-theft.attempt(List.of(ssds.get(0), ssds.get(1), directory.resolve("lost")));
+            theft.attempt(List.of(ssds.get(0), ssds.get(1), directory.resolve("lost")));
 
             List<String> recover = new ArrayList<>(List.of("recover", "--yes", "--damaged"));
             Stream.concat(server.disks().stream(), ssds.stream().limit(2))

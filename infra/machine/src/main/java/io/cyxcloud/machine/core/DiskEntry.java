@@ -27,12 +27,13 @@ public record DiskEntry(
         String mountPoint,
         int logSlot,
         long logStamp,
-        boolean metadataOnly, String secretId) {
+        boolean metadataOnly,
+        String secretId) {
     public static final int NO_LOG_SLOT = -1;
 
     public DiskEntry {
         secretId = Objects.requireNonNullElse(secretId, "");
-requireNonNull(id, "id");
+        requireNonNull(id, "id");
         requireNonNull(state, "state");
         requireNonNull(fileSystem, "fileSystem");
         requireNonNull(path, "path");
@@ -44,15 +45,34 @@ requireNonNull(id, "id");
     }
 
     /** Creates the entry of a disk whose keys are not known to be encrypted. */
-public DiskEntry(int number, UUID id, DiskState state, String fileSystem, String path, String mountPoint, int logSlot, long logStamp, boolean metadataOnly) {
-this(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, "");
-}
+    public DiskEntry(
+            int number,
+            UUID id,
+            DiskState state,
+            String fileSystem,
+            String path,
+            String mountPoint,
+            int logSlot,
+            long logStamp,
+            boolean metadataOnly) {
+        this(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, "");
+    }
 
-public DiskEntry withSecretId(String next) {
-return new DiskEntry(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, next);
-}
+    public DiskEntry withSecretId(String next) {
+        return new DiskEntry(
+                number,
+                id,
+                state,
+                fileSystem,
+                path,
+                mountPoint,
+                logSlot,
+                logStamp,
+                metadataOnly,
+                next);
+    }
 
-/** Returns the entry in another state. A retired disk stays retired. */
+    /** Returns the entry in another state. A retired disk stays retired. */
     public DiskEntry withState(DiskState next) {
         return state == DiskState.RETIRED
                 ? this
@@ -65,12 +85,22 @@ return new DiskEntry(number, id, state, fileSystem, path, mountPoint, logSlot, l
                         mountPoint,
                         logSlot,
                         logStamp,
-                        metadataOnly, secretId);
+                        metadataOnly,
+                        secretId);
     }
 
     public DiskEntry withLogSlot(int slot) {
         return new DiskEntry(
-                number, id, state, fileSystem, path, mountPoint, slot, logStamp, metadataOnly, secretId);
+                number,
+                id,
+                state,
+                fileSystem,
+                path,
+                mountPoint,
+                slot,
+                logStamp,
+                metadataOnly,
+                secretId);
     }
 
     /** Returns the entry with a higher stamp. A lower one has no effect. */
@@ -84,7 +114,8 @@ return new DiskEntry(number, id, state, fileSystem, path, mountPoint, logSlot, l
                 mountPoint,
                 logSlot,
                 Math.max(logStamp, stamp),
-                metadataOnly, secretId);
+                metadataOnly,
+                secretId);
     }
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
@@ -97,6 +128,7 @@ return new DiskEntry(number, id, state, fileSystem, path, mountPoint, logSlot, l
                 newMountPoint,
                 logSlot,
                 logStamp,
-                metadataOnly, secretId);
+                metadataOnly,
+                secretId);
     }
 }

@@ -27,7 +27,8 @@ public final class KeyProtection {
         Map<String, List<String>> disks = new TreeMap<>();
         for (MachineEntry machine : roster.members()) {
             for (DiskEntry disk : machine.memberDisks()) {
-                disks.computeIfAbsent(disk.secretId(), _ -> new ArrayList<>()).add(machine.nameOf(disk).toString());
+                disks.computeIfAbsent(disk.secretId(), _ -> new ArrayList<>())
+                        .add(machine.nameOf(disk).toString());
             }
         }
         if (disks.keySet().stream().allMatch(String::isEmpty)) {

@@ -43,7 +43,8 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
         // The replacement character stands for bytes that another locale would decode differently.
         if (!secret.isEmpty() && (secret.length() < CHARS_MIN || secret.contains("\ufffd"))) {
             throw new OperatorException(
-                    "%s: expected text of at least %d characters, as from 'openssl rand -hex 32'".formatted(name, CHARS_MIN));
+                    "%s: expected text of at least %d characters, as from 'openssl rand -hex 32'"
+                            .formatted(name, CHARS_MIN));
         }
     }
 
@@ -64,19 +65,24 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
         List<String> warnings = new ArrayList<>();
         for (Path path : Stream.concat(sources.stream(), Stream.of(runBase)).distinct().toList()) {
             Mount place = Mount.of(path.toAbsolutePath());
-            String advice = path.equals(runBase)
+            String advice =
+                    path.equals(runBase)
                             ? "the decrypted keys. Set RUNTIME_DIRECTORY to a private directory on a tmpfs"
                             : "the cluster secret. Keep the secret and the data on different devices";
             for (Mount disk : disks.mounts()) {
                 if (place.directory().startsWith(disk.directory())) {
-                    throw DiskChecks.reject("%s is on the disk %s, which would give away %s".formatted(path, disk.directory(), advice));
+                    throw DiskChecks.reject(
+                            "%s is on the disk %s, which would give away %s"
+                                    .formatted(path, disk.directory(), advice));
                 }
             }
             disks.mounts().stream()
                     .filter(disk -> disk.fileSystem().equals(place.fileSystem()))
                     .findFirst()
-                    .ifPresent(disk -> warnings.add(
-                            "%s shares a file system with %s, so that device also holds %s".formatted(disk.directory(), path, advice)));
+                    .ifPresent(disk ->
+                            warnings.add(
+                                    "%s shares a file system with %s, so that device also holds %s"
+                                            .formatted(disk.directory(), path, advice)));
         }
         if (!previous.isEmpty()) {
             warnings.add("remove " + PREVIOUS + " before the next start");

@@ -174,15 +174,18 @@ public final class DiskSet implements AutoCloseable {
     }
 
     /** Returns the file systems of the directories that {@link #open} could read. */
-List<Mount> mounts() {
-return found.values().stream().<Mount>flatMap(inspection -> switch (inspection) {
-case Inspection.Formatted formatted -> Stream.of(formatted.mount());
-case Inspection.Blank blank -> Stream.of(blank.mount());
-case Inspection.Unreadable _, Inspection.Foreign _ -> Stream.empty();
-}).toList();
-}
+    List<Mount> mounts() {
+        return found.values().stream()
+                .<Mount>flatMap(inspection ->
+                        switch (inspection) {
+                            case Inspection.Formatted formatted -> Stream.of(formatted.mount());
+                            case Inspection.Blank blank -> Stream.of(blank.mount());
+                            case Inspection.Unreadable _, Inspection.Foreign _ -> Stream.empty();
+                        })
+                .toList();
+    }
 
-/** Returns the disks that {@link #open} has found and locked, which may be retired. */
+    /** Returns the disks that {@link #open} has found and locked, which may be retired. */
     private List<Disk> formatted() {
         List<Disk> disks = new ArrayList<>();
         found.forEach((bay, inspection) -> {

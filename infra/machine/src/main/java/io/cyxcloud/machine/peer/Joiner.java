@@ -61,7 +61,8 @@ public final class Joiner {
             int s3Port,
             String address,
             RunDirectory run,
-            DiskSet disks, ClusterSecret secret)
+            DiskSet disks,
+            ClusterSecret secret)
             throws IOException {
         Function<InetSocketAddress, Applicant> applicant =
                 sponsor ->
@@ -73,9 +74,13 @@ public final class Joiner {
                                 ports,
                                 s3Port);
         Map<UUID, StoredKeys> derived = new HashMap<>();
-Function<UUID, StoredKeys> stored = id -> derived.computeIfAbsent(id, _ -> new StoredKeys(secret, id));
-Gossip cluster = awaitAdmission(argument, applicant, stored);
-        return new Joined(cluster.roster(), SharedFiles.received(run, disks, stored.apply(cluster.roster().cluster()), cluster.committed()));
+        Function<UUID, StoredKeys> stored =
+                id -> derived.computeIfAbsent(id, _ -> new StoredKeys(secret, id));
+        Gossip cluster = awaitAdmission(argument, applicant, stored);
+        return new Joined(
+                cluster.roster(),
+                SharedFiles.received(
+                        run, disks, stored.apply(cluster.roster().cluster()), cluster.committed()));
     }
 
     /**
@@ -99,13 +104,16 @@ Gossip cluster = awaitAdmission(argument, applicant, stored);
     }
 
     private static Gossip awaitAdmission(
-            String argument, Function<InetSocketAddress, Applicant> applicant, Function<UUID, StoredKeys> stored) throws IOException {
+            String argument,
+            Function<InetSocketAddress, Applicant> applicant,
+            Function<UUID, StoredKeys> stored)
+            throws IOException {
         long endNs = System.nanoTime() + WAIT_MAX.toNanos();
         String reported = "";
         while (true) {
             try {
                 JoinToken token = read(argument);
-return apply(token, stored.apply(token.cluster()).secretId(), applicant);
+                return apply(token, stored.apply(token.cluster()).secretId(), applicant);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());
                 if (System.nanoTime() - endNs >= 0) {
@@ -126,7 +134,8 @@ return apply(token, stored.apply(token.cluster()).secretId(), applicant);
     }
 
     /** Tries every address, because a machine that was down may not know the token yet. */
-    private static Gossip apply(JoinToken token, String secretId, Function<InetSocketAddress, Applicant> applicant)
+    private static Gossip apply(
+            JoinToken token, String secretId, Function<InetSocketAddress, Applicant> applicant)
             throws IOException {
         PeerClient client = new PeerClient(PeerSockets.pinned(token.fingerprint()));
         List<String> failures = new ArrayList<>();
@@ -134,7 +143,8 @@ return apply(token, stored.apply(token.cluster()).secretId(), applicant);
         int foreignCount = 0;
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
-            JoinRequest request = new JoinRequest(token.secret(), secretId, applicant.apply(address));
+            JoinRequest request =
+                    new JoinRequest(token.secret(), secretId, applicant.apply(address));
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

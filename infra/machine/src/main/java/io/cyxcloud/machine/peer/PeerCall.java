@@ -43,7 +43,7 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     record PortQuery(int port, boolean opens) {}
 
     /** Has the token's secret, and the id of the applicant's cluster secret or an empty text. */
-record JoinRequest(String secret, String secretId, Applicant applicant) {}
+    record JoinRequest(String secret, String secretId, Applicant applicant) {}
 
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}

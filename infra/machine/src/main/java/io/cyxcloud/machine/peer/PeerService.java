@@ -63,8 +63,8 @@ public final class PeerService implements AutoCloseable {
                 PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
         this.local = new LocalPeer(roster, files, new PeerClient(sockets));
         announceAddress();
-local.updateSelf(files::withSecretId);
-this.agreement = new Agreement(local);
+        local.updateSelf(files::withSecretId);
+        this.agreement = new Agreement(local);
         this.links = new PeerLinks(local, config.peers());
         int port = roster.self().ports().peer();
         this.listenAddress =
@@ -204,7 +204,7 @@ this.agreement = new Agreement(local);
                 }
                 announceAddress();
                 local.updateSelf(files::withSecretId);
-if (isQuiet) {
+                if (isQuiet) {
                     completePendingVote();
                 }
                 if (System.nanoTime() - renewalNs >= 0) {

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
-import io.cyxcloud.machine.disk.CheckedJson;
 import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
@@ -43,22 +42,23 @@ import org.slf4j.LoggerFactory;
 /**
  * This machine's copies of the CAs, the key file and the root credentials. Each disk and the run
  * directory have the checksummed {@link Ledger}, and the plain files of its committed state. The
- * plain files are derived: roles read those in the run directory, and offline tools those on a disk, unless {@link StoredKeys} withholds them. A change reaches the disks before the run directory. Blocking and thread-safe.
+ * plain files are derived: roles read those in the run directory, and offline tools those on a
+ * disk, unless {@link StoredKeys} withholds them. A change reaches the disks before the run
+ * directory. Blocking and thread-safe.
  */
 public final class SharedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SharedFiles.class);
-    
 
     private final RunDirectory run;
     private final DiskSet disks;
-private final StoredKeys stored;
+    private final StoredKeys stored;
     private final LocalCertificates certificates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
     private volatile Ledger ledger;
 
-/** The shared directories whose last write succeeded. */
-private final Set<Path> written = ConcurrentHashMap.newKeySet();
+    /** The shared directories whose last write succeeded. */
+    private final Set<Path> written = ConcurrentHashMap.newKeySet();
 
     /** The certificate and key for S3 clients, relative to a shared directory. */
     private volatile List<String> endpointFiles = List.of();
@@ -66,7 +66,7 @@ private final Set<Path> written = ConcurrentHashMap.newKeySet();
     private SharedFiles(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger) {
         this.run = run;
         this.disks = disks;
-this.stored = stored;
+        this.stored = stored;
         this.ledger = ledger;
         this.certificates = new LocalCertificates(run.pki(), Clock.systemUTC());
     }
@@ -77,7 +77,11 @@ this.stored = stored;
      * @param passphrase the file with which to lock the key file; the empty path for none
      */
     public static SharedFiles create(
-            RunDirectory run, DiskSet disks, StoredKeys stored, RootCredentials root, Path passphrase)
+            RunDirectory run,
+            DiskSet disks,
+            StoredKeys stored,
+            RootCredentials root,
+            Path passphrase)
             throws IOException {
         clear(run);
         var _ = run.secrets().createMissing(() -> root);
@@ -92,7 +96,8 @@ this.stored = stored;
     }
 
     /** Stores the files that a joining machine has received, in the run directory only. */
-    static SharedFiles received(RunDirectory run, DiskSet disks, StoredKeys stored, Revision committed)
+    static SharedFiles received(
+            RunDirectory run, DiskSet disks, StoredKeys stored, Revision committed)
             throws IOException {
         clear(run);
         return start(run, disks, stored, Ledger.of(committed));
@@ -103,27 +108,29 @@ this.stored = stored;
      *
      * @throws OperatorException if no copy is intact, or the secret is missing or wrong
      */
-    public static SharedFiles open(RunDirectory run, DiskSet disks, ClusterSecret secret) throws IOException {
-StoredKeys stored = new StoredKeys(secret, disks.identity().orElseThrow().cluster());
-List<StoredKeys.Copy> copies = new CopyOnWriteArrayList<>();
-disks.writeToAll(disk -> readLedger(disk.shared()).ifPresent(copies::add));
-if (Files.exists(run.shared().resolve(LEDGER))) {
-readLedger(run.shared()).ifPresent(copies::add);
-}
-Ledger newest = stored.newest(copies)
+    public static SharedFiles open(RunDirectory run, DiskSet disks, ClusterSecret secret)
+            throws IOException {
+        StoredKeys stored = new StoredKeys(secret, disks.identity().orElseThrow().cluster());
+        List<StoredKeys.Copy> copies = new CopyOnWriteArrayList<>();
+        disks.writeToAll(disk -> readLedger(disk.shared()).ifPresent(copies::add));
+        if (Files.exists(run.shared().resolve(LEDGER))) {
+            readLedger(run.shared()).ifPresent(copies::add);
+        }
+        Ledger newest =
+                stored.newest(copies)
                         .orElseThrow(() ->
                                 new OperatorException(
                                         "no disk has an intact cluster/%s, which holds the cluster's keys. Copy it from another machine of the cluster, or from a backup"
                                                 .formatted(LEDGER)));
         disks.writeToAll(disk -> {
             stored.writeToDisk(disk.shared(), newest);
-writeLocal(run, stored, disk.shared(), List.of());
+            writeLocal(run, stored, disk.shared(), List.of());
         });
         return start(run, disks, stored, newest);
     }
 
-    private static SharedFiles start(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger)
-            throws IOException {
+    private static SharedFiles start(
+            RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger) throws IOException {
         SharedFiles files = new SharedFiles(run, disks, stored, ledger);
         files.restoreRunDirectory();
         disks.listen(
@@ -131,7 +138,10 @@ writeLocal(run, stored, disk.shared(), List.of());
                     @Override
                     public void added(Disk disk) {
                         // It may have missed a change since it was given its copy.
-                        Thread.startVirtualThread(() -> {files.refreshDisks(); files.listeners.forEach(Runnable::run);});
+                        Thread.startVirtualThread(() -> {
+                            files.refreshDisks();
+                            files.listeners.forEach(Runnable::run);
+                        });
                     }
 
                     @Override
@@ -141,20 +151,20 @@ writeLocal(run, stored, disk.shared(), List.of());
     }
 
     /** Returns whether the disks' copies are encrypted. */
-public boolean isEncrypted() {
-return !stored.secretId().isEmpty();
-}
+    public boolean isEncrypted() {
+        return !stored.secretId().isEmpty();
+    }
 
-/** Notes the secret in the entries of the disks that have been written with it. */
-MachineEntry withSecretId(MachineEntry self) {
-MachineEntry next = self;
-for (Disk disk : disks.healthy()) {
-if (written.contains(disk.shared())) {
-next = next.withDisk(disk.number(), entry -> entry.withSecretId(stored.secretId()));
-}
-}
-return next;
-}
+    /** Notes the secret in the entries of the disks that have been written with it. */
+    MachineEntry withSecretId(MachineEntry self) {
+        MachineEntry next = self;
+        for (Disk disk : disks.healthy()) {
+            if (written.contains(disk.shared())) {
+                next = next.withDisk(disk.number(), entry -> entry.withSecretId(stored.secretId()));
+            }
+        }
+        return next;
+    }
 
     /** Returns whether a file is one of the plain files, which only a server may change. */
     public static boolean isCopy(Path file) {
@@ -164,13 +174,13 @@ return next;
     /** Creates or updates the copy in the shared directory of a disk that is not in service. */
     public void copyTo(Path directory) throws IOException {
         copyTo(directory, ledger);
-}
+    }
 
-private void copyTo(Path directory, Ledger next) throws IOException {
-written.remove(directory);
-stored.writeToDisk(directory, next);
-written.add(directory);
-writeLocal(run, stored, directory, endpointFiles);
+    private void copyTo(Path directory, Ledger next) throws IOException {
+        written.remove(directory);
+        stored.writeToDisk(directory, next);
+        written.add(directory);
+        writeLocal(run, stored, directory, endpointFiles);
     }
 
     /**
@@ -267,8 +277,7 @@ writeLocal(run, stored, directory, endpointFiles);
         return read(directory, SharedState.FILES);
     }
 
-    static Map<String, String> read(Path directory, Iterable<String> names)
-            throws IOException {
+    static Map<String, String> read(Path directory, Iterable<String> names) throws IOException {
         Map<String, String> files = new TreeMap<>();
         for (String name : names) {
             if (Files.exists(directory.resolve(name))) {
@@ -302,7 +311,8 @@ writeLocal(run, stored, directory, endpointFiles);
     }
 
     /** Writes the files that other machines do not share. A full disk works without them. */
-    private static void writeLocal(RunDirectory run, StoredKeys stored, Path directory, List<String> copied) {
+    private static void writeLocal(
+            RunDirectory run, StoredKeys stored, Path directory, List<String> copied) {
         try {
             writeIfDifferent(
                     directory.resolve(RunDirectory.POINTER),
@@ -314,11 +324,11 @@ writeLocal(run, stored, directory, endpointFiles);
     }
 
     private void writeRunDirectory(Ledger next) throws IOException {
-stored.writeLedger(run.shared(), next);
-write(run.shared(), next.committed().state().files());
-}
+        stored.writeLedger(run.shared(), next);
+        write(run.shared(), next.committed().state().files());
+    }
 
-static boolean has(Path file, String text) {
+    static boolean has(Path file, String text) {
         byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
         try (InputStream in = Files.newInputStream(file)) {
             return Arrays.equals(in.readNBytes(wanted.length + 1), wanted);
@@ -336,12 +346,12 @@ static boolean has(Path file, String text) {
     }
 
     private static Optional<StoredKeys.Copy> readLedger(Path directory) {
-Path file = directory.resolve(LEDGER);
-Optional<StoredKeys.Copy> copy = StoredKeys.Copy.read(file);
-if (copy.isEmpty()) {
-LOG.warn("{} is missing or damaged, so another copy is used", file);
-}
-return copy;
+        Path file = directory.resolve(LEDGER);
+        Optional<StoredKeys.Copy> copy = StoredKeys.Copy.read(file);
+        if (copy.isEmpty()) {
+            LOG.warn("{} is missing or damaged, so another copy is used", file);
+        }
+        return copy;
     }
 
     /** Removes what an interrupted first start has left, which may be from another CA. */

@@ -28,13 +28,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The form of the {@link SharedFiles} on disks. With a {@link ClusterSecret}, the ledger and the
  * machine's own keys are encrypted, and the only plain files are certificates. A copy that cannot
- * be authenticated is never used, and is overwritten only if it is damaged or outdated. Blocking and
- * thread-safe.
+ * be authenticated is never used, and is overwritten only if it is damaged or outdated. Blocking
+ * and thread-safe.
  */
 public final class StoredKeys {
     static final String LEDGER = "keys/shared.json";
@@ -49,7 +48,8 @@ public final class StoredKeys {
      * @param generation counts the secrets that the machine has had
      * @param accepted the ledger's ballot, which shows its age without the secret
      */
-    record Envelope(int encryption, UUID cluster, long generation, Ballot accepted, String content) {
+    record Envelope(
+            int encryption, UUID cluster, long generation, Ballot accepted, String content) {
         Envelope {
             requireNonNull(cluster, "cluster");
             requireNonNull(accepted, "accepted");
@@ -58,7 +58,15 @@ public final class StoredKeys {
 
         /** Returns the associated data for a file's relative path. */
         String header(String name) {
-            return "cyx-secret-%s %s %s %s %s %s %s".formatted(encryption, cluster, generation, accepted.sequence(), accepted.round(), accepted.machine(), name);
+            return "cyx-secret-%s %s %s %s %s %s %s"
+                    .formatted(
+                            encryption,
+                            cluster,
+                            generation,
+                            accepted.sequence(),
+                            accepted.round(),
+                            accepted.machine(),
+                            name);
         }
     }
 
@@ -77,7 +85,9 @@ public final class StoredKeys {
         }
 
         Optional<Envelope> envelope() {
-            return fields.path(FORMAT_FIELD).asInt() == FORMAT ? as(Envelope.class) : Optional.empty();
+            return fields.path(FORMAT_FIELD).asInt() == FORMAT
+                    ? as(Envelope.class)
+                    : Optional.empty();
         }
 
         <T> Optional<T> as(Class<T> type) {
@@ -97,7 +107,8 @@ public final class StoredKeys {
 
     public StoredKeys(ClusterSecret secret, UUID cluster) {
         this.cluster = cluster;
-        this.acceptsUnencrypted = !secret.isSet() || secret.previous().equals(ClusterSecret.UNENCRYPTED);
+        this.acceptsUnencrypted =
+                !secret.isSet() || secret.previous().equals(ClusterSecret.UNENCRYPTED);
         this.current = lock(secret.current(), cluster);
         this.previous = lock(acceptsUnencrypted ? "" : secret.previous(), cluster);
         this.generation = secret.isSet() ? 1 : 0;
@@ -115,19 +126,25 @@ public final class StoredKeys {
      * @throws OperatorException if the secret is missing or wrong
      */
     public static Path newestKeyFile(List<Path> files, ClusterSecret secret) throws IOException {
-        List<Copy> copies = files.stream()
+        List<Copy> copies =
+                files.stream()
                         .filter(file -> file.toAbsolutePath().endsWith(SharedState.KEY_FILE))
-                        .flatMap(file -> Copy.read(file.resolveSibling("..").resolve(LEDGER).normalize()).stream())
+                        .flatMap(file ->
+                                Copy.read(file.resolveSibling("..").resolve(LEDGER).normalize())
+                                        .stream())
                         .toList();
-        Optional<String> text = copies.stream()
+        Optional<String> text =
+                copies.stream()
                         .flatMap(copy -> copy.envelope().stream())
                         .findFirst()
                         .map(first -> new StoredKeys(secret, first.cluster()))
                         .orElseGet(() -> new StoredKeys(ClusterSecret.NONE, new UUID(0, 0)))
                         .newest(copies)
-                        .map(ledger -> ledger.committed().state().files().get(SharedState.KEY_FILE));
+                        .map(ledger ->
+                                ledger.committed().state().files().get(SharedState.KEY_FILE));
         if (text.isEmpty()) {
-            return Collections.max(files, Comparator.comparingLong(file -> file.toFile().lastModified()));
+            return Collections.max(
+                    files, Comparator.comparingLong(file -> file.toFile().lastModified()));
         }
         for (Path file : files) {
             if (SharedFiles.has(file, text.get())) {
@@ -135,11 +152,12 @@ public final class StoredKeys {
             }
         }
         Path memory = Path.of("/dev/shm");
-        Path parent = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+        Path parent =
+                Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
         Path file = Files.createTempFile(parent, "cyxcloud-", ".key", DurableFiles.OWNER_ONLY);
         file.toFile().deleteOnExit();
         DurableFiles.replace(file, text.get(), DurableFiles.OWNER_ONLY);
-return file;
+        return file;
     }
 
     /** Returns {@link SecretLock#id}, or an empty text without a secret. */
@@ -163,7 +181,8 @@ return file;
             if (text.isPresent()) {
                 ledgers.add(Json.parse(text.get(), Ledger.class));
                 int changes = decrypt(current, copy, LEDGER).isPresent() ? 0 : 1;
-                generation = Math.max(generation, copy.envelope().orElseThrow().generation() + changes);
+                generation =
+                        Math.max(generation, copy.envelope().orElseThrow().generation() + changes);
             }
         }
         Optional<Ledger> newest = ledgers.stream().reduce(Ledger::merge);
@@ -179,31 +198,47 @@ return file;
 
     /** Returns why a copy must not be replaced by the ledger that is known. */
     private Optional<String> objection(Copy copy, Optional<Ledger> known) {
-        Predicate<Ballot> isKnown = ballot -> known.filter(ledger -> !ballot.exceeds(ledger.accepted().ballot())).isPresent();
+        Predicate<Ballot> isKnown =
+                ballot ->
+                        known.filter(ledger -> !ballot.exceeds(ledger.accepted().ballot()))
+                                .isPresent();
         if (!copy.isEncrypted()) {
             return current.flatMap(_ -> copy.as(Ledger.class))
                     .filter(plain -> !isKnown.test(plain.accepted().ballot()))
-                    .map(_ -> copy.file() + (known.isEmpty()
-                            ? " is not encrypted. If this machine has had no cluster secret so far, start it once with " + ClusterSecret.PREVIOUS + "=none. Otherwise someone has replaced the file"
-                            : " is not encrypted, but claims to be newer than the encrypted copies. It may be forged. Move it off the disk, and keep it if that disk has run without the others"));
+                    .map(_ ->
+                            copy.file()
+                                    + (known.isEmpty()
+                                            ? " is not encrypted. If this machine has had no cluster secret so far, start it once with "
+                                                    + ClusterSecret.PREVIOUS
+                                                    + "=none. Otherwise someone has replaced the file"
+                                            : " is not encrypted, but claims to be newer than the encrypted copies. It may be forged. Move it off the disk, and keep it if that disk has run without the others"));
         }
         Envelope envelope = copy.envelope().orElse(null);
         if (envelope == null) {
-            return Optional.of(copy.file() + " is encrypted in a format that needs a later version of CyxCloud");
+            return Optional.of(
+                    copy.file()
+                            + " is encrypted in a format that needs a later version of CyxCloud");
         }
-        if (decrypt(copy, LEDGER).isPresent() || (envelope.generation() < generation && isKnown.test(envelope.accepted()))) {
+        if (decrypt(copy, LEDGER).isPresent()
+                || (envelope.generation() < generation && isKnown.test(envelope.accepted()))) {
             return Optional.empty();
         }
-        return Optional.of(current.isEmpty()
-                ? "%s is encrypted, and the cluster secret is missing. Provide it %s".formatted(copy.file(), ClusterSecret.WHERE)
-                : "wrong cluster secret for %s. Provide the right one %s. To change it, also set %s_FILE".formatted(copy.file(), ClusterSecret.WHERE, ClusterSecret.PREVIOUS));
+        return Optional.of(
+                current.isEmpty()
+                        ? "%s is encrypted, and the cluster secret is missing. Provide it %s"
+                                .formatted(copy.file(), ClusterSecret.WHERE)
+                        : "wrong cluster secret for %s. Provide the right one %s. To change it, also set %s_FILE"
+                                .formatted(
+                                        copy.file(), ClusterSecret.WHERE, ClusterSecret.PREVIOUS));
     }
 
     /** Stores a ledger and its plain files in a disk's shared directory. */
     void writeToDisk(Path directory, Ledger ledger) throws IOException {
         // A disk that returns was not checked at the start. One without a label has only remnants.
         if (DiskLabel.existsIn(directory.resolveSibling(""))) {
-            Optional<String> objection = Copy.read(directory.resolve(LEDGER)).flatMap(copy -> objection(copy, Optional.of(ledger)));
+            Optional<String> objection =
+                    Copy.read(directory.resolve(LEDGER))
+                            .flatMap(copy -> objection(copy, Optional.of(ledger)));
             if (objection.isPresent()) {
                 throw new IOException(objection.get());
             }
@@ -241,23 +276,29 @@ return file;
         }
         Map<String, String> files = new TreeMap<>();
         for (String name : names) {
-            Copy.read(directory.resolve(name)).flatMap(copy -> decrypt(copy, name)).ifPresent(text -> files.put(name, text));
+            Copy.read(directory.resolve(name))
+                    .flatMap(copy -> decrypt(copy, name))
+                    .ifPresent(text -> files.put(name, text));
         }
         return files.size() == names.size() ? files : Map.of();
     }
 
     /** Deletes or encrypts again what was written without the current secret. */
     private void removeExposed(Path directory, Set<String> kept) throws IOException {
-        Set<Path> files = new TreeSet<>(list(directory.resolve(SharedState.ENDPOINT_PKI), "gateway-m*.{crt,key}"));
-        SharedState.FILES.stream().filter(name -> !kept.contains(name)).forEach(name -> files.add(directory.resolve(name)));
-        
+        Set<Path> files =
+                new TreeSet<>(
+                        list(directory.resolve(SharedState.ENDPOINT_PKI), "gateway-m*.{crt,key}"));
+        SharedState.FILES.stream()
+                .filter(name -> !kept.contains(name))
+                .forEach(name -> files.add(directory.resolve(name)));
+
         for (Path file : files) {
             String name = directory.relativize(file).toString();
             Map<String, String> own = readOwn(directory, List.of(name));
             writeOwn(directory, own);
             if (own.isEmpty() && Files.exists(file)) {
                 // Only now: at other times, one could be a write of the roster in progress.
-for (Path remnant : list(file.resolveSibling(""), ".*.part")) {
+                for (Path remnant : list(file.resolveSibling(""), ".*.part")) {
                     Files.deleteIfExists(remnant);
                 }
                 Files.deleteIfExists(file);
@@ -266,12 +307,22 @@ for (Path remnant : list(file.resolveSibling(""), ".*.part")) {
         }
     }
 
-    private void write(Path directory, String name, String text, Ballot accepted) throws IOException {
+    private void write(Path directory, String name, String text, Ballot accepted)
+            throws IOException {
         if (current.isEmpty()) {
             SharedFiles.write(directory, Map.of(name, text));
-        } else if (Copy.read(directory.resolve(name)).flatMap(copy -> decrypt(current, copy, name)).filter(text::equals).isEmpty()) {
+        } else if (Copy.read(directory.resolve(name))
+                .flatMap(copy -> decrypt(current, copy, name))
+                .filter(text::equals)
+                .isEmpty()) {
             String header = new Envelope(FORMAT, cluster, generation, accepted, "").header(name);
-            var envelope = new Envelope(FORMAT, cluster, generation, accepted, current.get().encrypt(text, header));
+            var envelope =
+                    new Envelope(
+                            FORMAT,
+                            cluster,
+                            generation,
+                            accepted,
+                            current.get().encrypt(text, header));
             SharedFiles.write(directory, Map.of(name, CheckedJson.encode(envelope)));
         }
     }
@@ -281,7 +332,8 @@ for (Path remnant : list(file.resolveSibling(""), ".*.part")) {
     }
 
     private static Optional<String> decrypt(Optional<SecretLock> lock, Copy copy, String name) {
-        return lock.flatMap(key -> copy.envelope().flatMap(one -> key.decrypt(one.content(), one.header(name))));
+        return lock.flatMap(key ->
+                copy.envelope().flatMap(one -> key.decrypt(one.content(), one.header(name))));
     }
 
     private static List<Path> list(Path directory, String glob) throws IOException {

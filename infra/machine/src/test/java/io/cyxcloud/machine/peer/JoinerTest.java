@@ -60,7 +60,8 @@ class JoinerTest {
         MachineEntry joined = second.store().self();
         var replay =
                 new PeerCall.JoinRequest(
-                        JoinToken.parse(token).secret(), "",
+                        JoinToken.parse(token).secret(),
+                        "",
                         new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1));
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");

@@ -110,7 +110,8 @@ class StoredKeysTest {
         Files.move(away, machine.disk(2));
 
         assertRefused(OLD, "", "wrong cluster secret");
-        assertThatThrownBy(() -> outdated.copyTo(machine.disk(1).resolve("cluster"))).hasMessageContaining("wrong cluster secret");
+        assertThatThrownBy(() -> outdated.copyTo(machine.disk(1).resolve("cluster")))
+                .hasMessageContaining("wrong cluster secret");
         assertThat(with(NEW, "").restart().keys()).isEqualTo(keys);
         assertThat(protection()).contains(PROTECTED);
         assertThat(endpointKey()).isEqualTo(endpointKey);
@@ -123,14 +124,23 @@ class StoredKeysTest {
         other.secret = new ClusterSecret(NEW, "", List.of());
         assertThatThrownBy(() -> other.join(token)).hasMessageContaining("the cluster has none");
         var _ = with(OLD, "none").restart();
-        assertThatThrownBy(() -> other.join(token)).hasMessageContaining("a different cluster secret");
+        assertThatThrownBy(() -> other.join(token))
+                .hasMessageContaining("a different cluster secret");
         other.secret = ClusterSecret.NONE;
         assertThatThrownBy(() -> other.join(token)).hasMessageContaining("no cluster secret");
         assertThat(machine.store().current().members()).hasSize(1);
         other.secret = new ClusterSecret(OLD, "", List.of());
         assertThat(other.join(token).keys()).isEqualTo(machine.keys());
 
-        var _ = with(NEW, OLD).restart().admin().edit(true, copy -> Files.writeString(copy.resolve("keys/master.key"), "changed"));
+        var _ =
+                with(NEW, OLD)
+                        .restart()
+                        .admin()
+                        .edit(
+                                true,
+                                copy ->
+                                        Files.writeString(
+                                                copy.resolve("keys/master.key"), "changed"));
         assertThat(protection()).contains("differs", "on m2-d1, m2-d2");
         other.secret = machine.secret;
         assertThat(other.restart().keys()).isEqualTo("changed");
@@ -141,10 +151,12 @@ class StoredKeysTest {
     void readsTheFirstFormatInItsOwnClusterOnly(@TempDir Path directory) throws IOException {
         UUID cluster = new UUID(1, 2);
         String content = "AAECAwQFBgcICQoLcK++kRcz8M1v3/zjBXhXvAyU+X8=";
-        String fields = """
+        String fields =
+                """
                 {"encryption": 1, "cluster": "%s", "generation": 1,
                  "accepted": {"sequence": 0, "round": 0, "machine": 0}, "content": "%s"}
-                """.formatted(cluster, content);
+                """
+                        .formatted(cluster, content);
         Files.writeString(directory.resolve("a"), CheckedJson.encode(Json.MAPPER.readTree(fields)));
         Files.copy(directory.resolve("a"), directory.resolve("b"));
         var secret = new ClusterSecret(OLD, "", List.of());
@@ -152,7 +164,8 @@ class StoredKeysTest {
 
         assertThat(stored.readOwn(directory, List.of("a"))).containsEntry("a", "text");
         assertThat(stored.readOwn(directory, List.of("b"))).isEmpty();
-        assertThat(new StoredKeys(secret, new UUID(1, 3)).readOwn(directory, List.of("a"))).isEmpty();
+        assertThat(new StoredKeys(secret, new UUID(1, 3)).readOwn(directory, List.of("a")))
+                .isEmpty();
     }
 
     private TestMachine with(String current, String previous) {
@@ -163,7 +176,9 @@ class StoredKeysTest {
     private void assertRefused(String current, String previous, String reason) throws IOException {
         machine.close();
         List<Map<Path, String>> before = disks();
-        assertThatThrownBy(with(current, previous)::restart).isInstanceOf(OperatorException.class).hasMessageContaining(reason);
+        assertThatThrownBy(with(current, previous)::restart)
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining(reason);
         assertThat(disks()).isEqualTo(before);
     }
 
@@ -173,7 +188,8 @@ class StoredKeysTest {
 
     private String endpointKey() throws IOException {
         var gateway = new PeerIdentity(PeerRole.GATEWAY, "m1");
-        return Files.readString(machine.files().endpointCertificate(gateway, List.of(machine.address)).key());
+        return Files.readString(
+                machine.files().endpointCertificate(gateway, List.of(machine.address)).key());
     }
 
     private Path ledger(int disk) {
@@ -181,7 +197,9 @@ class StoredKeysTest {
     }
 
     private List<Map<Path, String>> disks() throws IOException {
-        return List.of(files(machine.disk(1).resolve("cluster")), files(machine.disk(2).resolve("cluster")));
+        return List.of(
+                files(machine.disk(1).resolve("cluster")),
+                files(machine.disk(2).resolve("cluster")));
     }
 
     private static Map<Path, String> files(Path directory) throws IOException {

@@ -44,7 +44,7 @@ final class TestMachine implements AutoCloseable, Departures {
 
     List<String> peers = List.of();
     Clock clock = Clock.systemUTC();
-ClusterSecret secret = ClusterSecret.NONE;
+    ClusterSecret secret = ClusterSecret.NONE;
 
     private @Nullable DiskSet disks;
     private @Nullable RunDirectory run;
@@ -65,14 +65,16 @@ ClusterSecret secret = ClusterSecret.NONE;
     TestMachine found() throws IOException {
         UUID id = reserve();
         UUID cluster = UUID.randomUUID();
-files = SharedFiles.create(run(), disks(), new StoredKeys(secret, cluster), ROOT, Path.of(""));
-        return activate(
-                Roster.of(cluster, MachineEntry.of(1, id, address, PORTS, S3_PORT)), id);
+        files =
+                SharedFiles.create(
+                        run(), disks(), new StoredKeys(secret, cluster), ROOT, Path.of(""));
+        return activate(Roster.of(cluster, MachineEntry.of(1, id, address, PORTS, S3_PORT)), id);
     }
 
     TestMachine join(String token) throws IOException {
         UUID id = reserve();
-        Joiner.Joined joined = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
+        Joiner.Joined joined =
+                Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
         files = joined.files();
         return activate(joined.roster(), id);
     }

@@ -62,11 +62,12 @@ record MachineFiles(
      */
     static MachineFiles open(MachineOptions options, CyxConfig config) throws IOException {
         ClusterSecret secret = ServerEnvironment.clusterSecret(options.environment());
-DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
+        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
         MachineFiles files;
         try {
-            secret.check(disks, RunDirectory.bases(options.environment()).getFirst()).forEach(LOG::warn);
-Optional<MachineIdentity> identity = disks.identity();
+            secret.check(disks, RunDirectory.bases(options.environment()).getFirst())
+                    .forEach(LOG::warn);
+            Optional<MachineIdentity> identity = disks.identity();
             files =
                     identity.isPresent()
                             ? reopen(options, config, disks, secret, identity.get())
@@ -89,7 +90,11 @@ Optional<MachineIdentity> identity = disks.identity();
     }
 
     private static MachineFiles reopen(
-            MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret, MachineIdentity identity)
+            MachineOptions options,
+            CyxConfig config,
+            DiskSet disks,
+            ClusterSecret secret,
+            MachineIdentity identity)
             throws IOException {
         Roster stored = disks.storedRoster();
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
@@ -121,7 +126,8 @@ Optional<MachineIdentity> identity = disks.identity();
                 disks, run, RosterStore.open(disks, run, identity, stored), shared, false);
     }
 
-    private static MachineFiles create(MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret)
+    private static MachineFiles create(
+            MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret)
             throws IOException {
         if (!options.resume().isEmpty()) {
             throw new OperatorException(
@@ -153,14 +159,21 @@ Optional<MachineIdentity> identity = disks.identity();
                     ServerEnvironment.rootCredentials(options.environment())
                             .orElseGet(RootCredentials::random);
             UUID cluster = UUID.randomUUID();
-shared = SharedFiles.create(run, disks, new StoredKeys(secret, cluster), root, config.ingest().keyPassphrase());
+            shared =
+                    SharedFiles.create(
+                            run,
+                            disks,
+                            new StoredKeys(secret, cluster),
+                            root,
+                            config.ingest().keyPassphrase());
             roster =
                     Roster.of(
                             cluster,
                             MachineEntry.of(1, id, OwnAddress.detect(address), ports, s3Port));
         } else {
             Joiner.Joined joined =
-                    Joiner.join(options.joinToken(), id, ports, s3Port, address, run, disks, secret);
+                    Joiner.join(
+                            options.joinToken(), id, ports, s3Port, address, run, disks, secret);
             shared = joined.files();
             roster = joined.roster();
         }

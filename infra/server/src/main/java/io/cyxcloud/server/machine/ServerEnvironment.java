@@ -150,30 +150,34 @@ public final class ServerEnvironment {
     }
 
     /**
- * Returns the cluster secret from the variables or from systemd's credentials.
- *
- * @throws OperatorException if it is unreadable, malformed or contradictory
- */
-public static ClusterSecret clusterSecret(Map<String, String> environment) {
-List<Path> sources = new ArrayList<>();
-for (String name : List.of(ClusterSecret.VARIABLE, ClusterSecret.PREVIOUS)) {
-Optional.of(Path.of(file(environment, name))).filter(Files::isRegularFile).ifPresent(sources::add);
-}
-String current = secret(environment, ClusterSecret.VARIABLE);
-String directory = environment.getOrDefault("CREDENTIALS_DIRECTORY", "");
-Path credential = Path.of(directory, "cluster-secret");
-if (!directory.isEmpty() && !Files.notExists(credential)) {
-String loaded = read(credential, "the systemd credential");
-if (!current.isEmpty() && !current.equals(loaded)) {
-throw new OperatorException(ClusterSecret.VARIABLE + " and the systemd credential cluster-secret (usually /etc/cyxcloud/cluster-secret) differ. Put the cluster's secret in the credential's file, and remove the variable");
-}
-current = loaded;
-sources.add(Path.of("/etc")); // systemd passes a copy in memory
-}
-return new ClusterSecret(current, secret(environment, ClusterSecret.PREVIOUS), sources);
-}
+     * Returns the cluster secret from the variables or from systemd's credentials.
+     *
+     * @throws OperatorException if it is unreadable, malformed or contradictory
+     */
+    public static ClusterSecret clusterSecret(Map<String, String> environment) {
+        List<Path> sources = new ArrayList<>();
+        for (String name : List.of(ClusterSecret.VARIABLE, ClusterSecret.PREVIOUS)) {
+            Optional.of(Path.of(file(environment, name)))
+                    .filter(Files::isRegularFile)
+                    .ifPresent(sources::add);
+        }
+        String current = secret(environment, ClusterSecret.VARIABLE);
+        String directory = environment.getOrDefault("CREDENTIALS_DIRECTORY", "");
+        Path credential = Path.of(directory, "cluster-secret");
+        if (!directory.isEmpty() && !Files.notExists(credential)) {
+            String loaded = read(credential, "the systemd credential");
+            if (!current.isEmpty() && !current.equals(loaded)) {
+                throw new OperatorException(
+                        ClusterSecret.VARIABLE
+                                + " and the systemd credential cluster-secret (usually /etc/cyxcloud/cluster-secret) differ. Put the cluster's secret in the credential's file, and remove the variable");
+            }
+            current = loaded;
+            sources.add(Path.of("/etc")); // systemd passes a copy in memory
+        }
+        return new ClusterSecret(current, secret(environment, ClusterSecret.PREVIOUS), sources);
+    }
 
-private static String secret(Map<String, String> environment, String name) {
+    private static String secret(Map<String, String> environment, String name) {
         String file = file(environment, name);
         if (file.isEmpty()) {
             return environment.getOrDefault(name, "").strip();
@@ -181,10 +185,10 @@ private static String secret(Map<String, String> environment, String name) {
         Path mounted = CONTAINER_SECRETS.resolve(file);
         boolean isMounted = name.startsWith(MINIO) && Files.exists(mounted);
         return read(isMounted ? mounted : Path.of(file), name + FILE);
-}
+    }
 
-private static String read(Path file, String origin) {
-try (var in = Files.newInputStream(file)) {
+    private static String read(Path file, String origin) {
+        try (var in = Files.newInputStream(file)) {
             String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8).strip();
             if (text.isEmpty() || in.read() >= 0) {
                 throw new OperatorException(

@@ -22,26 +22,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MachineFilesTest {
-@Test
-void theSecretHasThreeSourcesAndMustStayOffTheDisks(@TempDir Path home) throws IOException {
-String text = "s".repeat(32);
-String name = ClusterSecret.VARIABLE;
-TestFiles.open(home, "a").close();
-Path file = TestFiles.write(home.resolve("a/cluster-secret"), text + "\n");
-Path link = Files.createSymbolicLink(home.resolve("cluster-secret"), file);
-ClusterSecret onDisk = clusterSecret(Map.of(name + "_FILE", link.toString()));
-ClusterSecret given = clusterSecret(Map.of(name, text));
-assertThat(List.of(onDisk, given, clusterSecret(Map.of("CREDENTIALS_DIRECTORY", home.toString())))).allMatch(secret -> secret.current().equals(text));
-for (Map<String, String> invalid : List.of(Map.of(name, text.substring(1)), Map.of(ClusterSecret.PREVIOUS, text), Map.of(name + "_FILE", link + ".missing"), Map.of(name, text + "2", "CREDENTIALS_DIRECTORY", home.toString()))) {
-assertThatThrownBy(() -> clusterSecret(invalid)).isInstanceOf(OperatorException.class);
-}
-try (DiskSet disks = DiskSet.open(List.of(home.resolve("a")), List.of())) {
-assertThatThrownBy(() -> onDisk.check(disks, home)).hasMessageContaining("give away the cluster secret");
-assertThatThrownBy(() -> given.check(disks, home.resolve("a/run"))).hasMessageContaining("give away the decrypted keys");
-assertThat(given.check(disks, home)).singleElement().asString().contains("shares a file system");
-assertThat(given.check(disks, Path.of("/proc"))).isEmpty();
-}
-}
+    @Test
+    void theSecretHasThreeSourcesAndMustStayOffTheDisks(@TempDir Path home) throws IOException {
+        String text = "s".repeat(32);
+        String name = ClusterSecret.VARIABLE;
+        TestFiles.open(home, "a").close();
+        Path file = TestFiles.write(home.resolve("a/cluster-secret"), text + "\n");
+        Path link = Files.createSymbolicLink(home.resolve("cluster-secret"), file);
+        ClusterSecret onDisk = clusterSecret(Map.of(name + "_FILE", link.toString()));
+        ClusterSecret given = clusterSecret(Map.of(name, text));
+        assertThat(
+                        List.of(
+                                onDisk,
+                                given,
+                                clusterSecret(Map.of("CREDENTIALS_DIRECTORY", home.toString()))))
+                .allMatch(secret -> secret.current().equals(text));
+        for (Map<String, String> invalid :
+                List.of(
+                        Map.of(name, text.substring(1)),
+                        Map.of(ClusterSecret.PREVIOUS, text),
+                        Map.of(name + "_FILE", link + ".missing"),
+                        Map.of(name, text + "2", "CREDENTIALS_DIRECTORY", home.toString()))) {
+            assertThatThrownBy(() -> clusterSecret(invalid)).isInstanceOf(OperatorException.class);
+        }
+        try (DiskSet disks = DiskSet.open(List.of(home.resolve("a")), List.of())) {
+            assertThatThrownBy(() -> onDisk.check(disks, home))
+                    .hasMessageContaining("give away the cluster secret");
+            assertThatThrownBy(() -> given.check(disks, home.resolve("a/run")))
+                    .hasMessageContaining("give away the decrypted keys");
+            assertThat(given.check(disks, home))
+                    .singleElement()
+                    .asString()
+                    .contains("shares a file system");
+            assertThat(given.check(disks, Path.of("/proc"))).isEmpty();
+        }
+    }
 
     @Test
     void emptiedDisksDoNotStartASecondClusterBesideTheFirst(@TempDir Path home) throws IOException {

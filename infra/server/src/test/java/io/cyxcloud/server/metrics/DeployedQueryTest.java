@@ -125,7 +125,8 @@ class DeployedQueryTest {
 
     private static ClusterStatus chunksOfEveryKind(boolean isRecounting) {
         return new ClusterStatus(
-                0, "",
+                0,
+                "",
                 ClusterMap.EMPTY,
                 List.of(),
                 RedundancySummary.of(

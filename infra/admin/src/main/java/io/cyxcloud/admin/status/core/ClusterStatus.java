@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param roles whether a gateway, a worker and repair are ready
  */
 public record ClusterStatus(
-        long atMs, String keyProtection,
+        long atMs,
+        String keyProtection,
         ClusterMap map,
         List<DiskStatus> disks,
         @Nullable RedundancySummary redundancy,
@@ -57,7 +58,9 @@ public record ClusterStatus(
     /** Returns the status of a cluster of which nothing is known but the findings. */
     public static ClusterStatus unknown(long atMs, HealthVerdict findings) {
         return new ClusterStatus(
-                atMs, "", ClusterMap.EMPTY,
+                atMs,
+                "",
+                ClusterMap.EMPTY,
                 List.of(),
                 null,
                 null,
@@ -130,8 +133,10 @@ public record ClusterStatus(
         if (!disks.isEmpty()) {
             lines.addAll(protection().lines());
         }
-        if (!keyProtection.isEmpty()) {lines.add(keyProtection);}
-return lines;
+        if (!keyProtection.isEmpty()) {
+            lines.add(keyProtection);
+        }
+        return lines;
     }
 
     /** Disks on one file system each report all of its free space. */

@@ -220,7 +220,8 @@ class ClusterStatusTest {
         var row = new ChunkRow(shape, holders, k + m, false, null, true);
         tally.add(row, levels.of(row, UnavailableDisks.NONE, true), 1);
         return new ClusterStatus(
-                0, "",
+                0,
+                "",
                 new ClusterMap(1, nodes.stream().map(DiskStatus::info).toList()),
                 nodes,
                 RedundancySummary.of(tally.counts(), 0, recounting),

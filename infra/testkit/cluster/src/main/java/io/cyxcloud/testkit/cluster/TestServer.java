@@ -296,7 +296,7 @@ public final class TestServer implements AutoCloseable {
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
 
         builder.environment().putAll(environment);
-return builder;
+        return builder;
     }
 
     private Path outputFile(int start) {
