@@ -12,6 +12,7 @@ public final class RequestTarget {
     private static final Pattern SECRETS =
             Pattern.compile(
                     "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key"
+                            + "|[?&](?:WebIdentity(?:Access)?Token|Token|LDAPPassword|SAMLAssertion)"
                             + "|[?&]annotationName|[?&]annotation-prefix"
                             + "|[?&]x-amz-tagging|[?&]x-amz-meta-[^&=?]*+)=)[^&]*",
                     Pattern.CASE_INSENSITIVE);

@@ -7,6 +7,15 @@ import org.junit.jupiter.api.Test;
 
 class RequestTargetTest {
     @Test
+    void credentialsForStsAreRedacted() {
+        assertThat(
+                        RequestTarget.sanitize(
+                                "/?WebIdentityToken=jwt&WebIdentityAccessToken=jwt&LDAPPassword=jwt&Version=1"))
+                .doesNotContain("jwt")
+                .endsWith("&Version=1");
+    }
+
+    @Test
     void aCustomerKeyInTheQueryIsHidden() {
         String target = "/b/k?x-amz-server-side-encryption-customer-key=c2VjcmV0&a=b";
         assertThat(RequestTarget.sanitize(target)).doesNotContain("c2VjcmV0").endsWith("&a=b");
