@@ -42,6 +42,7 @@ class StatusReportTest {
         ClusterStatus status =
                 new ClusterStatus(
                         0,
+                        "",
                         ClusterMap.EMPTY,
                         disks,
                         RedundancySummary.of(List.of(), 0, true),

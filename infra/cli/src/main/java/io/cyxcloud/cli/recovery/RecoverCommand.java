@@ -5,6 +5,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.reconcile.LostChanges;
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.value.DiskEndpoint;
@@ -19,7 +20,6 @@ import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterFile;
 import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
-import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -36,7 +36,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +174,7 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new OperatorException("specify either directories or --disk, not both");
         }
         try {
+            keyFile = keyFile == null ? null : ServerOptions.readableKeyFile(keyFile);
             if (isRunning) {
                 recoverRunning();
             } else if (isOfServers) {
@@ -263,11 +263,10 @@ public final class RecoverCommand implements Callable<Integer> {
             try (DiskSet locked = DiskSet.open(forShards, forMetadata)) {
                 recovery.check(locked.storedRoster(), self.number());
                 Path keys =
-                        Optional.ofNullable(keyFile)
-                                .or(() -> SharedFiles.newestKeyFile(locked.healthy()))
-                                .orElseThrow(() ->
-                                        new OperatorException(
-                                                "no disk has an intact key file: use --key-file"));
+                        keyFile != null
+                                ? keyFile
+                                : ServerOptions.readableKeyFile(
+                                        disks.stream().map(Disk::keyFile).toList());
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
                 var _ = restoreServer(config, disks, locked.storedRoster(), List::of);

@@ -56,6 +56,10 @@ abstract class KeyFileOptions {
         }
     }
 
+    KeySet read(@Nullable Passphrase passphrase) throws IOException {
+        return KeyFile.read(ServerOptions.readableKeyFile(access().file()), passphrase);
+    }
+
     KeyAccess access() {
         return file == null ? ofCluster() : new KeyAccess(file, Optional.empty());
     }
@@ -105,8 +109,7 @@ abstract class KeyFileOptions {
         List<KeyApi.Key> list() throws IOException, InterruptedException {
             return usesApi()
                     ? admin.call(KeyApi.LIST, new None()).keys()
-                    : KeyApi.Key.allOf(
-                            open(passphrase -> KeyFile.read(access().file(), passphrase)));
+                    : KeyApi.Key.allOf(open(this::read));
         }
 
         Instant rotate(String name, Duration delay) throws IOException, InterruptedException {

@@ -63,6 +63,7 @@ public final class PeerService implements AutoCloseable {
                 PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
         this.local = new LocalPeer(roster, files, new PeerClient(sockets));
         announceAddress();
+        local.updateSelf(files::withSecretId);
         this.agreement = new Agreement(local);
         this.links = new PeerLinks(local, config.peers());
         int port = roster.self().ports().peer();
@@ -202,6 +203,7 @@ public final class PeerService implements AutoCloseable {
                     return;
                 }
                 announceAddress();
+                local.updateSelf(files::withSecretId);
                 if (isQuiet) {
                     completePendingVote();
                 }

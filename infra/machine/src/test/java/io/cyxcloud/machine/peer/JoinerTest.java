@@ -61,6 +61,7 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
+                        "",
                         new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1));
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");

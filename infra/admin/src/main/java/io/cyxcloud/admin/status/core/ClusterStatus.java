@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the cluster's state, from its log and metadata.
  *
  * @param atMs the time of the snapshot, in Unix ms
+ * @param keyProtection a sentence on the cluster secret; empty unless read on a server
  * @param redundancy null if the metadata service did not respond
  * @param stored null if the metadata service did not respond
  * @param purges null if the metadata service did not respond
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterStatus(
         long atMs,
+        String keyProtection,
         ClusterMap map,
         List<DiskStatus> disks,
         @Nullable RedundancySummary redundancy,
@@ -57,6 +59,7 @@ public record ClusterStatus(
     public static ClusterStatus unknown(long atMs, HealthVerdict findings) {
         return new ClusterStatus(
                 atMs,
+                "",
                 ClusterMap.EMPTY,
                 List.of(),
                 null,
@@ -129,6 +132,9 @@ public record ClusterStatus(
         List<String> lines = new ArrayList<>(List.of(Tolerance.of(this).statement()));
         if (!disks.isEmpty()) {
             lines.addAll(protection().lines());
+        }
+        if (!keyProtection.isEmpty()) {
+            lines.add(keyProtection);
         }
         return lines;
     }

@@ -221,6 +221,7 @@ class ClusterStatusTest {
         tally.add(row, levels.of(row, UnavailableDisks.NONE, true), 1);
         return new ClusterStatus(
                 0,
+                "",
                 new ClusterMap(1, nodes.stream().map(DiskStatus::info).toList()),
                 nodes,
                 RedundancySummary.of(tally.counts(), 0, recounting),
