@@ -29,6 +29,8 @@ import java.util.stream.Collectors;
  * CA certificate; if it is absent, nothing is revoked. A {@code .refused} file there lists common
  * names, one per line, whose certificates all count as revoked.
  *
+ * <p>During a rotation, the CA file has several certificates, oldest first. All are trusted.
+ *
  * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of five files, and
  * read a new snapshot when it returns false.
  */
@@ -40,7 +42,7 @@ public final class TlsSnapshot {
     private final List<Object> stamps;
     private final List<X509Certificate> chain;
     private final PrivateKey key;
-    private final X509Certificate authority;
+    private final List<X509Certificate> authorities;
     private final Set<BigInteger> revoked;
     private final Set<String> refusedSubjects;
 
@@ -49,14 +51,14 @@ public final class TlsSnapshot {
             List<Object> stamps,
             List<X509Certificate> chain,
             PrivateKey key,
-            X509Certificate authority,
+            List<X509Certificate> authorities,
             Set<BigInteger> revoked,
             Set<String> refusedSubjects) {
         this.files = files;
         this.stamps = stamps;
         this.chain = chain;
         this.key = key;
-        this.authority = authority;
+        this.authorities = authorities;
         this.revoked = revoked;
         this.refusedSubjects = refusedSubjects;
     }
@@ -72,14 +74,14 @@ public final class TlsSnapshot {
         try {
             List<X509Certificate> chain = certificates(files.certificate());
             PrivateKey key = readKey(files, chain.getFirst().getPublicKey());
-            X509Certificate authority = certificates(files.authority()).getFirst();
+            List<X509Certificate> authorities = certificates(files.authority());
             return new TlsSnapshot(
                     files,
                     stamps,
                     chain,
                     key,
-                    authority,
-                    revoked(files, authority),
+                    authorities,
+                    revoked(files, authorities),
                     refusedSubjects(files));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
@@ -108,21 +110,45 @@ public final class TlsSnapshot {
         return key;
     }
 
-    public X509Certificate authority() {
-        return authority;
+    /** Returns the trusted CAs, oldest first. */
+    public List<X509Certificate> authorities() {
+        return authorities;
     }
 
-    /**
-     * Returns whether the certificate is revoked. It must have been issued by this snapshot's CA.
-     */
+    /** Returns whether a CA has signed a certificate directly. The JDK caches the outcome. */
+    public static boolean isIssuedBy(X509Certificate certificate, X509Certificate authority) {
+        if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Returns whether none of the trusted CAs has signed the certificate. */
+    public boolean isForeign(X509Certificate certificate) {
+        return authorities.stream().noneMatch(authority -> isIssuedBy(certificate, authority));
+    }
+
+    /** Returns whether a rotation has replaced the process's own certificate, but not this one. */
+    public boolean isSuperseded(X509Certificate other) {
+        return isIssuedBy(certificate(), authorities.getLast())
+                && !isIssuedBy(other, authorities.getLast());
+    }
+
+    /** Returns whether the certificate is revoked, or its CA has been retired. */
     public boolean isRevoked(X509Certificate certificate) {
         return isOnRevocationList(certificate)
+                || isForeign(certificate)
                 || (!refusedSubjects.isEmpty()
                         && refusedSubjects.contains(
                                 certificate.getSubjectX500Principal().getName()));
     }
 
-    /** Like {@link #isRevoked}, but ignores the refused names. */
+    /** Like {@link #isRevoked}, but ignores the refused names and the CA. */
     public boolean isOnRevocationList(X509Certificate certificate) {
         return revoked.contains(certificate.getSerialNumber());
     }
@@ -169,7 +195,8 @@ public final class TlsSnapshot {
         return List.copyOf(stamps);
     }
 
-    private static List<X509Certificate> certificates(Path file)
+    /** Reads all certificates of a file, which must have at least one. */
+    public static List<X509Certificate> certificates(Path file)
             throws IOException, GeneralSecurityException {
         var found =
                 CertificateFactory.getInstance("X.509")
@@ -186,6 +213,16 @@ public final class TlsSnapshot {
         var encoded = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem));
         String algorithm = certified.getAlgorithm();
         var key = KeyFactory.getInstance(algorithm).generatePrivate(encoded);
+        if (!isPair(certified, key)) {
+            throw new IOException(files.key() + " is not the key of " + files.certificate());
+        }
+        return key;
+    }
+
+    /** Returns whether two keys of the same algorithm, EC or RSA, belong together. */
+    public static boolean isPair(PublicKey certified, PrivateKey key)
+            throws GeneralSecurityException {
+        String algorithm = certified.getAlgorithm();
         Signature signature =
                 Signature.getInstance(
                         "SHA256with" + (algorithm.equals("EC") ? "ECDSA" : algorithm));
@@ -194,13 +231,10 @@ public final class TlsSnapshot {
         byte[] signed = signature.sign();
         signature.initVerify(certified);
         signature.update((byte) 1);
-        if (!signature.verify(signed)) {
-            throw new IOException(files.key() + " is not the key of " + files.certificate());
-        }
-        return key;
+        return signature.verify(signed);
     }
 
-    private static Set<BigInteger> revoked(TlsFiles files, X509Certificate authority)
+    private static Set<BigInteger> revoked(TlsFiles files, List<X509Certificate> authorities)
             throws IOException, GeneralSecurityException {
         Path file = revocationListPath(files);
         if (!Files.exists(file)) {
@@ -210,7 +244,13 @@ public final class TlsSnapshot {
                 (X509CRL)
                         CertificateFactory.getInstance("X.509")
                                 .generateCRL(new ByteArrayInputStream(Files.readAllBytes(file)));
-        list.verify(authority.getPublicKey());
+        list.verify(
+                authorities.stream()
+                        .filter(one ->
+                                one.getSubjectX500Principal().equals(list.getIssuerX500Principal()))
+                        .findFirst()
+                        .orElseThrow(() -> new IOException(file + " is not from a trusted CA"))
+                        .getPublicKey());
         var entries = list.getRevokedCertificates();
         return entries == null
                 ? Set.of()

@@ -59,7 +59,9 @@ public final class CertificateChecks {
 
     static Diagnosis expiring(Path file, Instant expiry, Instant now) {
         String advice =
-                "issue a new one with 'cyxcloud pki issue'; running processes reload the file";
+                file.endsWith("ca.crt")
+                        ? "replace it with 'cyxcloud pki rotate'"
+                        : "issue a new one with 'cyxcloud pki issue'; running processes reload the file";
         return expiry.isBefore(now)
                 ? Diagnosis.problem("certificates", file + " expired at " + expiry, advice)
                 : Diagnosis.warning("certificates", file + " expires at " + expiry, advice);

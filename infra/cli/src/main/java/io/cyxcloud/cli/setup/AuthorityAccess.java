@@ -3,6 +3,7 @@ package io.cyxcloud.cli.setup;
 import io.cyxcloud.admin.keys.KeyAccess;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.tls.Pem;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +88,9 @@ final class AuthorityAccess {
         Path target = DurableFiles.createDirectories(output == null ? Path.of(".") : output);
         TlsFiles files = CertificateAuthority.files(target.toAbsolutePath().normalize(), subject);
         String own = Files.readString(open().files(subject).authority());
-        if (Files.exists(files.authority()) && !Files.readString(files.authority()).equals(own)) {
+        if (Files.exists(files.authority())
+                && Collections.disjoint(
+                        Pem.blocks(Files.readString(files.authority())), Pem.blocks(own))) {
             throw new OperatorException(
                     files.authority() + " is from another CA; choose another directory with --to");
         }

@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
 /** Manages the cluster's certificate authority and certificates. */
 @Command(
         name = "pki",
-        description = "List, issue, renew and revoke certificates.",
+        description = "List, issue, renew and revoke certificates, and rotate the CA.",
         footer = "The list shows each certificate's state, expiry, serial number and subject.",
-        subcommands = AnalystCommand.class)
+        subcommands = {AnalystCommand.class, RotateCommand.class})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class PkiCommand implements Callable<Integer> {
     static final String OUTPUT =

@@ -50,6 +50,8 @@ class MetadataDisksIT {
             objects.createBucket();
             objects.put("before", OBJECT_BYTES);
             server.requireNoWarnings();
+            AuthorityChanges.rotate(server, directory);
+            objects.put("rotated", OBJECT_BYTES);
             server.kill();
 
             ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
@@ -79,7 +81,7 @@ class MetadataDisksIT {
             var _ = server.output(recover.toArray(String[]::new));
             server.start(options);
             server.awaitReady();
-            for (String key : List.of("before", "after")) {
+            for (String key : List.of("before", "rotated", "after")) {
                 assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, OBJECT_BYTES));
             }
         }

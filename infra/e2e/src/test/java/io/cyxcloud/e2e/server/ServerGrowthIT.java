@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,33 @@ class ServerGrowthIT {
             first.start();
             assertThat(first.server().awaitExitCode()).isNotZero();
             assertThat(first.server().output()).contains("removed");
+            cluster.finish();
+        }
+    }
+
+    @Test
+    void rotatesTheAuthorityOfThreeMachines(@TempDir Path directory) throws Exception {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
+            TestServer first = cluster.found(1).server();
+            cluster.admit(cluster.join(1));
+            Machine third = cluster.join(1);
+            cluster.admit(third);
+            var _ = cluster.awaitHealthy(3);
+            cluster.startLoad();
+            var _ = cluster.load().takeFailedCount();
+
+            AuthorityChanges.rotate(first, directory);
+            cluster.resumed("CA rotated");
+            assertThat(cluster.load().takeFailedCount()).as("failures without retries").isZero();
+
+            for (String phase : List.of("trust", "reissue", "retire")) {
+                var _ = first.output("pki", "rotate", "--phase", phase);
+                cluster.withdraw(third);
+                third.server().kill();
+                third.start();
+                cluster.admit(third);
+            }
+            var _ = cluster.awaitHealthy(3);
             cluster.finish();
         }
     }

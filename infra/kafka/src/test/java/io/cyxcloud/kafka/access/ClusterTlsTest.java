@@ -1,6 +1,7 @@
 package io.cyxcloud.kafka.access;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.access.ClusterTls;
@@ -8,8 +9,10 @@ import io.cyxcloud.testkit.TestAuthority;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +60,20 @@ class ClusterTlsTest {
                 .isInstanceOf(SSLException.class);
     }
 
-    private static void handshake(TlsFiles clientFiles, TlsFiles serverFiles) throws SSLException {
+    @Test
+    void bothEndsCloseAConnectionOfARetiredAuthority() throws Exception {
+        List<SSLEngine> ends = handshake(gateway, authority.issue("broker", "b1"));
+        authority.trust(new TestAuthority(Files.createDirectory(directory.resolve("next"))));
+        for (SSLEngine end : ends) {
+            await().until(() ->
+                    end.unwrap(ByteBuffer.allocate(0), ByteBuffer.allocate(BUFFER_BYTES))
+                                    .getStatus()
+                            == SSLEngineResult.Status.CLOSED);
+        }
+    }
+
+    private static List<SSLEngine> handshake(TlsFiles clientFiles, TlsFiles serverFiles)
+            throws SSLException {
         try (ClusterTls clients = new ClusterTls();
                 ClusterTls servers = new ClusterTls()) {
             clients.configure(ClusterTls.clientProperties(Map.of(), clientFiles));
@@ -73,7 +89,7 @@ class ClusterTlsTest {
                 step(server, toServer, toClient);
                 if (client.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
                         && server.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
-                    return;
+                    return List.of(client, server);
                 }
             }
             throw new AssertionError("the handshake neither finished nor failed");

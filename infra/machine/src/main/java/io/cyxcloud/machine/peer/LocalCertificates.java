@@ -4,7 +4,6 @@ import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
-import io.cyxcloud.runtime.pki.PemFiles;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -14,11 +13,11 @@ import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Date;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +31,7 @@ final class LocalCertificates {
     private final Clock clock;
     private final Set<PeerIdentity> subjects = new LinkedHashSet<>();
     private List<String> addresses = List.of();
-    private final Map<PeerIdentity, List<String>> endpoints = new HashMap<>();
+    private final Map<PeerIdentity, List<String>> endpoints = new ConcurrentHashMap<>();
 
     LocalCertificates(Path directory, Clock clock) {
         this.directory = directory;
@@ -64,7 +63,12 @@ final class LocalCertificates {
         }
     }
 
-    /** Replaces the certificates that are missing, damaged or about to expire. */
+    /** Returns whether the endpoints' CA is in use. Does not block. */
+    boolean hasEndpoints() {
+        return !endpoints.isEmpty();
+    }
+
+    /** Replaces the certificates that are missing, damaged, about to expire or from an old CA. */
     synchronized void renew() throws IOException {
         for (PeerIdentity subject : subjects) {
             issueIfDue(subject);
@@ -83,15 +87,16 @@ final class LocalCertificates {
 
     private void issueIfDue(Path authority, PeerIdentity subject, List<String> hosts)
             throws IOException {
-        if (!isUsable(CertificateAuthority.files(authority, subject), hosts)) {
-            var _ = CertificateAuthority.open(authority, clock).issueUnrecorded(subject, hosts);
+        CertificateAuthority signer = CertificateAuthority.open(authority, clock);
+        if (!isUsable(signer.files(subject), signer.certificate(), hosts)) {
+            var _ = signer.issueUnrecorded(subject, hosts);
         }
     }
 
-    private boolean isUsable(TlsFiles files, List<String> hosts) {
+    private boolean isUsable(TlsFiles files, X509Certificate authority, List<String> hosts) {
         try {
             X509Certificate certificate = TlsSnapshot.read(files).certificate();
-            certificate.verify(PemFiles.readCertificate(files.authority()).getPublicKey());
+            certificate.verify(authority.getPublicKey());
             certificate.checkValidity(Date.from(clock.instant()));
             certificate.checkValidity(Date.from(clock.instant().plus(RENEWAL_MARGIN)));
             return certificate.getSubjectAlternativeNames().stream()

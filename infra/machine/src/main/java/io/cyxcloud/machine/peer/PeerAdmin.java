@@ -12,14 +12,19 @@ import io.cyxcloud.machine.peer.PeerCall.FileEdit;
 import io.cyxcloud.machine.peer.PeerCall.MachineChange;
 import io.cyxcloud.machine.peer.PeerClient.Target;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.AuthorityRotation;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.RotationPhase;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.process.Parallel;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -117,13 +122,67 @@ public final class PeerAdmin {
      * @param everywhere whether all machines must respond, not only a majority
      */
     public <T> T edit(boolean everywhere, Edit<T> edit) throws IOException {
-        Map<String, String> before = SharedFiles.read(run.shared());
+        return commit(PeerCall.EDIT, SharedFiles.read(run.shared()), everywhere, edit);
+    }
+
+    /** Returns the last phase of an authority's rotation. All machines must respond. */
+    public RotationPhase lastPhase(SharedAuthority authority) throws IOException {
+        return authority.lastPhase(settledFiles(true));
+    }
+
+    /**
+     * Carries out a phase of a rotation. Every machine confirms the one before, and then this one.
+     * A majority can cancel.
+     *
+     * @param pause the time that the roles get to follow the phase before
+     * @return see {@link AuthorityRotation#run}
+     */
+    public List<PeerIdentity> rotate(SharedAuthority authority, RotationPhase phase, Duration pause)
+            throws IOException, InterruptedException {
+        boolean everywhere = phase != RotationPhase.CANCEL;
+        Map<String, String> before = settledFiles(everywhere);
+        if (everywhere) {
+            confirm(before);
+            Thread.sleep(pause);
+        }
+        List<PeerIdentity> outdated =
+                commit(
+                        PeerCall.ROTATE,
+                        before,
+                        everywhere,
+                        copy ->
+                                new AuthorityRotation(authority.in(copy), Clock.systemUTC())
+                                        .run(phase));
+        if (everywhere) {
+            confirm(SharedFiles.read(run.shared()));
+        }
+        return outdated;
+    }
+
+    /** An empty edit completes a change that a crash has interrupted. */
+    private Map<String, String> settledFiles(boolean everywhere) throws IOException {
+        var _ = call(self, PeerCall.EDIT, new FileEdit(Map.of(), Map.of(), everywhere));
+        return SharedFiles.read(run.shared());
+    }
+
+    private void confirm(Map<String, String> files) {
+        for (MachineEntry machine : roster().members()) {
+            var _ = call(machine, PeerCall.CONFIRM, SharedAuthority.digest(files));
+        }
+    }
+
+    private <T> T commit(
+            PeerCall<FileEdit, Boolean> call,
+            Map<String, String> before,
+            boolean everywhere,
+            Edit<T> edit)
+            throws IOException {
         Path copy = Files.createTempDirectory(run.root(), "edit-", RunDirectory.PRIVATE);
         try {
             SharedFiles.write(copy, before);
             T result = edit.apply(copy);
             FileEdit change = new FileEdit(before, SharedFiles.read(copy), everywhere);
-            var _ = call(self, PeerCall.EDIT, change);
+            var _ = call(self, call, change);
             return result;
         } finally {
             DirectoryTree.delete(copy);

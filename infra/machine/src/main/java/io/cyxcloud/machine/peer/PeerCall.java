@@ -79,6 +79,14 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     static final PeerCall<Integer, Boolean> RETIRE =
             new PeerCall<>("retire", Caller.OPERATOR, Integer.class, Boolean.class);
 
+    /** See {@link SharedState#rotate}. */
+    static final PeerCall<FileEdit, Boolean> ROTATE =
+            new PeerCall<>("rotate", Caller.MACHINE, FileEdit.class, Boolean.class);
+
+    /** Succeeds once the receiver uses the CAs with this {@link SharedAuthority#digest}. */
+    static final PeerCall<String, Boolean> CONFIRM =
+            new PeerCall<>("confirm", Caller.MACHINE, String.class, Boolean.class);
+
     static final PeerCall<Gossip, Gossip> EXCHANGE =
             new PeerCall<>("exchange", Caller.MACHINE, Gossip.class, Gossip.class);
 

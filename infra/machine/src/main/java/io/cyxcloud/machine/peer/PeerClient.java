@@ -96,7 +96,8 @@ final class PeerClient {
     }
 
     /** Makes a {@link #call} on an open connection. */
-    static <Q, R> R exchange(Socket tls, PeerCall<Q, R> call, Q request) throws IOException {
+    <Q, R> R exchange(SSLSocket tls, PeerCall<Q, R> call, Q request) throws IOException {
+        sockets.requireTrusted(tls);
         PeerFrame.of(call.name(), request).write(tls);
         PeerFrame response = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
         return switch (response.label()) {

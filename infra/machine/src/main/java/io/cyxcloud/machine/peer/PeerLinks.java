@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +69,18 @@ final class PeerLinks implements AutoCloseable {
     public void close() {
         closed = true;
         links.values().forEach(link -> link.wakeups.release());
+    }
+
+    /** Returns the places at which a machine may be: its last address, then the seeds. */
+    Stream<Target> targets(MachineEntry machine) {
+        return Stream.concat(
+                Stream.of(Target.of(machine)), seeds.stream().map(seed -> at(seed, machine)));
+    }
+
+    private static Target at(URI seed, MachineEntry machine) {
+        int port = seed.getPort() < 0 ? machine.ports().peer() : seed.getPort();
+        return new Target(
+                new InetSocketAddress(seed.getHost(), port), found -> found == machine.number());
     }
 
     private Link start(int number) {
@@ -146,12 +159,8 @@ final class PeerLinks implements AutoCloseable {
                 return local.exchange(Target.of(machine));
             } catch (IOException e) {
                 for (URI seed : seeds) {
-                    int port = seed.getPort() < 0 ? machine.ports().peer() : seed.getPort();
                     try {
-                        return local.exchange(
-                                new Target(
-                                        new InetSocketAddress(seed.getHost(), port),
-                                        found -> found == number));
+                        return local.exchange(at(seed, machine));
                     } catch (IOException next) {
                         e.addSuppressed(next);
                     }

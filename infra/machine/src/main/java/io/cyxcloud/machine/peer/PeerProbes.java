@@ -30,6 +30,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -224,9 +225,9 @@ public final class PeerProbes {
                 target = pause() ? peers().get(peer) : null) {
             try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.setSoTimeout(RESPONSE_MS_MAX);
-                Socket tls = client.connect(socket, Target.of(target));
+                SSLSocket tls = client.connect(socket, Target.of(target));
                 do {
-                    Probe response = PeerClient.exchange(tls, PeerCall.PROBE, ownProbe());
+                    Probe response = client.exchange(tls, PeerCall.PROBE, ownProbe());
                     synchronized (this) {
                         connectivity.onResponse(peer, response.reports());
                     }

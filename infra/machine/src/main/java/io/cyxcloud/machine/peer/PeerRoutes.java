@@ -1,7 +1,5 @@
 package io.cyxcloud.machine.peer;
 
-import static java.util.Objects.requireNonNull;
-
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.disk.RosterStore;
@@ -16,13 +14,9 @@ import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.machine.peer.core.SharedState.Applicant;
 import io.cyxcloud.machine.peer.core.SharedState.Invitation;
 import io.cyxcloud.runtime.error.OperatorException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
@@ -54,6 +48,7 @@ final class PeerRoutes {
                 new Route<>(PeerCall.ROSTER, _ -> roster.current()),
                 new Route<>(PeerCall.INVITE, this::invite),
                 new Route<>(PeerCall.EDIT, this::edit),
+                new Route<>(PeerCall.ROTATE, this::rotate),
                 new Route<>(PeerCall.CHANGE_MACHINE, this::changeMachine),
                 new Route<>(PeerCall.CHANGE_DISK, this::changeDisk),
                 new Route<>(
@@ -84,7 +79,16 @@ final class PeerRoutes {
         }
         String secret = JoinToken.newSecret();
         Invitation invitation = new Invitation(JoinToken.digest(secret), clock.millis() + validMs);
-        SharedState state = agreement.change(now -> now.invite(invitation, clock.millis()), false);
+        SharedState state =
+                agreement.change(
+                        now -> {
+                            if (SharedAuthority.INTERNAL.isRotating(now)) {
+                                throw new OperatorException(
+                                        "no machine can join while the CA is being rotated; finish with 'cyxcloud pki rotate'");
+                            }
+                            return now.invite(invitation, clock.millis());
+                        },
+                        false);
         List<InetSocketAddress> addresses =
                 roster.current().members().stream()
                         .sorted(Comparator.comparing(one -> one.number() != local.number()))
@@ -116,6 +120,11 @@ final class PeerRoutes {
         return true;
     }
 
+    private boolean rotate(FileEdit edit) throws IOException, InterruptedException {
+        var _ = agreement.change(now -> now.rotate(edit.before(), edit.after()), edit.everywhere());
+        return true;
+    }
+
     private boolean changeMachine(MachineChange change) throws IOException {
         if (change.state() == MachineState.REMOVED && change.machine() == local.number()) {
             // It would stop before the others had heard of it.
@@ -141,14 +150,8 @@ final class PeerRoutes {
     }
 
     private static String fingerprint(SharedState state) throws IOException {
-        byte[] pem =
-                requireNonNull(state.files().get(SharedState.AUTHORITY))
-                        .getBytes(StandardCharsets.US_ASCII);
         try {
-            return JoinToken.fingerprint(
-                    (X509Certificate)
-                            CertificateFactory.getInstance("X.509")
-                                    .generateCertificate(new ByteArrayInputStream(pem)));
+            return JoinToken.fingerprint(SharedAuthority.INTERNAL.newest(state));
         } catch (CertificateException e) {
             throw new IOException("the CA certificate is unusable", e);
         }

@@ -58,6 +58,7 @@ final class PeerServer implements AutoCloseable {
     private final Set<Socket> waiting = new LinkedHashSet<>();
 
     private final PeerSockets sockets;
+    private final RotationGuard guard;
     private final IntPredicate isRemoved;
     private final List<Route<?, ?>> routes;
     private final Thread acceptor;
@@ -70,10 +71,12 @@ final class PeerServer implements AutoCloseable {
     PeerServer(
             InetSocketAddress address,
             PeerSockets sockets,
+            RotationGuard guard,
             IntPredicate isRemoved,
             List<Route<?, ?>> routes)
             throws IOException {
         this.sockets = sockets;
+        this.guard = guard;
         this.isRemoved = isRemoved;
         this.routes = List.copyOf(routes);
         try {
@@ -166,7 +169,7 @@ final class PeerServer implements AutoCloseable {
                             tls, peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX);
             read.complete(true);
             stopWaiting(socket);
-            PeerFrame response = respond(peer, request);
+            PeerFrame response = respond(tls, request);
             response.write(tls);
             while (request.label().equals(PeerCall.PROBE.name())
                     && response.label().equals(PeerFrame.OK)) {
@@ -174,7 +177,7 @@ final class PeerServer implements AutoCloseable {
                 probing.add(socket);
                 socket.setSoTimeout(Math.toIntExact(PeerClient.LOCAL_WORK.toMillis()));
                 request = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
-                response = respond(peer, request);
+                response = respond(tls, request);
                 response.write(tls);
             }
         } catch (IOException | InterruptedException e) {
@@ -188,8 +191,9 @@ final class PeerServer implements AutoCloseable {
         }
     }
 
-    private PeerFrame respond(Optional<PeerIdentity> peer, PeerFrame request)
+    private PeerFrame respond(SSLSocket tls, PeerFrame request)
             throws IOException, InterruptedException {
+        Optional<PeerIdentity> peer = PeerSockets.peerOf(tls);
         int machine = peer.map(PeerSockets::machineOf).orElse(0);
         if (machine != 0 && isRemoved.test(machine)) {
             return PeerFrame.of(
@@ -206,7 +210,16 @@ final class PeerServer implements AutoCloseable {
             return PeerFrame.of(PeerFrame.REJECTED, "the request is unknown or not permitted");
         }
         try {
-            return route.get().respond(request);
+            boolean isGuarded = guard.covers(route.get().call());
+            sockets.requireTrusted(tls); // Second, because the retirement also ends the guard.
+            if (isGuarded) {
+                guard.verify(PeerSockets.certificateOf(tls));
+            }
+            PeerFrame response = route.get().respond(request);
+            if (!isGuarded && guard.covers(route.get().call())) { // A rotation has just begun.
+                guard.verify(PeerSockets.certificateOf(tls));
+            }
+            return response;
         } catch (OperatorException | IllegalArgumentException e) {
             return PeerFrame.of(PeerFrame.REJECTED, String.valueOf(e.getMessage()));
         } catch (IOException | UncheckedIOException e) {

@@ -39,6 +39,7 @@ public final class PeerService implements AutoCloseable {
     private final MachineConfig config;
     private final RosterStore roster;
     private final SharedFiles files;
+    private final Clock clock;
     private final LocalPeer local;
     private final Agreement agreement;
     private final PeerLinks links;
@@ -58,6 +59,7 @@ public final class PeerService implements AutoCloseable {
         this.config = config;
         this.roster = roster;
         this.files = files;
+        this.clock = clock;
         requireMember(roster.current(), roster.identity());
         PeerSockets sockets =
                 PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
@@ -76,10 +78,12 @@ public final class PeerService implements AutoCloseable {
         routes.addAll(new PeerReplicas(local).routes());
         routes.add(new PeerServer.Route<>(PeerCall.PROBE, probes::respond));
         routes.add(new PeerServer.Route<>(PeerCall.LISTENS, probes::listens));
+        routes.add(new PeerServer.Route<>(PeerCall.CONFIRM, this::confirm));
         this.server =
                 new PeerServer(
                         listenAddress,
                         sockets,
+                        new RotationGuard(local, sockets, links),
                         number -> isRemoved(roster.current(), number),
                         routes);
     }
@@ -101,7 +105,7 @@ public final class PeerService implements AutoCloseable {
         return start(config, roster, files, departures, fatal, Clock.systemUTC());
     }
 
-    /** Starts with the clock by which join tokens expire. */
+    /** Starts with the clock by which join tokens and CAs expire. */
     static PeerService start(
             MachineConfig config,
             RosterStore roster,
@@ -157,9 +161,18 @@ public final class PeerService implements AutoCloseable {
         return new PeerReplicas(local).of(disk);
     }
 
-    /** Names the unreachable machines, failed links and excluded machines. Does not block. */
+    /**
+     * Names the unreachable machines, failed links, excluded machines and CAs to rotate. Does not
+     * block.
+     */
     public List<String> problems() {
-        return probes.problems();
+        List<String> problems = new ArrayList<>(probes.problems());
+        SharedState state = local.ledger().committed().state();
+        SharedAuthority.INTERNAL.problem(state, clock.instant()).ifPresent(problems::add);
+        if (files.certificates().hasEndpoints()) {
+            SharedAuthority.ENDPOINT.problem(state, clock.instant()).ifPresent(problems::add);
+        }
+        return problems;
     }
 
     public PeerProbes probes() {
@@ -174,6 +187,16 @@ public final class PeerService implements AutoCloseable {
         links.close();
         server.close();
         wakeups.release();
+    }
+
+    private boolean confirm(String digest) throws IOException {
+        if (!SharedAuthority.digest(local.ledger().committed().state().files()).equals(digest)) {
+            throw new IOException(
+                    "m%d is in another phase of the rotation; run the command again"
+                            .formatted(local.number()));
+        }
+        local.restoreCopies(files);
+        return true;
     }
 
     private void onChange() {

@@ -73,12 +73,27 @@ final class PeerSockets {
 
     /** Returns the other end's identity, or empty if it has sent no certificate. */
     static Optional<PeerIdentity> peerOf(SSLSocket socket) {
+        return certificateOf(socket).map(PeerIdentity::of);
+    }
+
+    static Optional<X509Certificate> certificateOf(SSLSocket socket) {
         try {
-            return Optional.of(
-                    PeerIdentity.of(
-                            (X509Certificate) socket.getSession().getPeerCertificates()[0]));
+            return Optional.of((X509Certificate) socket.getSession().getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
             return Optional.empty();
+        }
+    }
+
+    boolean isOwn(X509Certificate certificate) throws IOException {
+        TlsSnapshot own = snapshot();
+        return own != null && own.certificate().equals(certificate);
+    }
+
+    /** Throws {@link IOException} if the other end's CA has been retired since the handshake. */
+    void requireTrusted(SSLSocket socket) throws IOException {
+        TlsSnapshot own = snapshot();
+        if (own != null && certificateOf(socket).filter(own::isForeign).isPresent()) {
+            throw new IOException("the peer's CA has been retired");
         }
     }
 
@@ -134,14 +149,12 @@ final class PeerSockets {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type)
                 throws CertificateException {
-            X509Certificate authority = own == null ? chain[chain.length - 1] : own.authority();
-            if (own == null && !JoinToken.fingerprint(authority).equals(fingerprint)) {
+            X509Certificate authority = chain[chain.length - 1];
+            if (own != null
+                    ? own.isForeign(chain[0])
+                    : !JoinToken.fingerprint(authority).equals(fingerprint)
+                            || !TlsSnapshot.isIssuedBy(chain[0], authority)) {
                 throw new ForeignClusterException();
-            }
-            try {
-                chain[0].verify(authority.getPublicKey());
-            } catch (GeneralSecurityException e) {
-                throw (CertificateException) new ForeignClusterException().initCause(e);
             }
             chain[0].checkValidity();
             try {
@@ -188,7 +201,7 @@ final class PeerSockets {
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return new X509Certificate[] {own.certificate(), own.authority()};
+            return new X509Certificate[] {own.certificate(), own.authorities().getFirst()};
         }
 
         @Override

@@ -1,6 +1,9 @@
 package io.cyxcloud.runtime.access;
 
+import io.cyxcloud.events.tls.TlsSnapshot;
+import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -12,20 +15,33 @@ import org.jspecify.annotations.Nullable;
  * Reports the end of a server's handshake before it decrypts a request, as the JDK's engine does.
  * Netty's engine does both in one call if the request has already arrived. Kafka then considers the
  * connection unfinished, and spins for ever instead of sending records from a file. That affects
- * followers, whose first request is a fetch. One thread at a time may use an instance.
+ * followers, whose first request is a fetch.
+ *
+ * <p>On both ends, it also closes a connection once the peer's CA is retired. It throws nothing
+ * then, because Kafka's clients do not retry after a failed authentication. One thread at a time
+ * may use an instance.
  */
 final class BrokerSslEngine extends SSLEngine {
     private final SSLEngine engine;
+    private final PeerCredentials credentials;
     private boolean finished;
+    private @Nullable TlsSnapshot verifiedWith;
 
-    BrokerSslEngine(SSLEngine engine) {
+    BrokerSslEngine(SSLEngine engine, PeerCredentials credentials) {
+        this.credentials = credentials;
         this.engine = engine;
     }
 
     @Override
     public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length)
             throws SSLException {
-        if (!finished && finishes(engine.unwrap(ByteBuffer.allocate(0), targets, offset, length))) {
+        if (finished && isPeerRetired()) {
+            return new SSLEngineResult(
+                    SSLEngineResult.Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);
+        }
+        if (!finished
+                && !engine.getUseClientMode()
+                && finishes(engine.unwrap(ByteBuffer.allocate(0), targets, offset, length))) {
             return new SSLEngineResult(SSLEngineResult.Status.OK, HandshakeStatus.FINISHED, 0, 0);
         }
         SSLEngineResult result = engine.unwrap(source, targets, offset, length);
@@ -39,6 +55,16 @@ final class BrokerSslEngine extends SSLEngine {
         SSLEngineResult result = engine.wrap(sources, offset, length, target);
         var _ = finishes(result);
         return result;
+    }
+
+    private boolean isPeerRetired() throws SSLException {
+        TlsSnapshot files = credentials.snapshot();
+        if (!files.equals(verifiedWith)
+                && files.isForeign((X509Certificate) getSession().getPeerCertificates()[0])) {
+            return true;
+        }
+        verifiedWith = files;
+        return false;
     }
 
     private boolean finishes(SSLEngineResult result) {

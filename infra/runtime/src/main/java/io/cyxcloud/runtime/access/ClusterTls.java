@@ -93,12 +93,16 @@ public final class ClusterTls implements SslEngineFactory {
 
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String hostVerification) {
-        return client(configured()).newEngine(Buffers.POOL);
+        return engine(client(configured()));
     }
 
     @Override
     public SSLEngine createServerSslEngine(String host, int port) {
-        return new BrokerSslEngine(server(configured()).newEngine(Buffers.POOL));
+        return engine(server(configured()));
+    }
+
+    private static SSLEngine engine(PeerCredentials credentials) {
+        return new BrokerSslEngine(credentials.newEngine(Buffers.POOL), credentials);
     }
 
     @Override

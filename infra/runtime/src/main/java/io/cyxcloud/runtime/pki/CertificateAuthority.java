@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.pki;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -99,11 +101,19 @@ public final class CertificateAuthority {
                             + " contains no certificate authority; 'cyxcloud init --dir DIR' creates"
                             + " one in DIR/pki");
         }
-        return new CertificateAuthority(
-                directory,
-                PemFiles.readCertificate(certificateFile(directory)),
-                PemFiles.readKey(keyFile(directory)),
-                clock);
+        PrivateKey key = PemFiles.readKey(keyFile(directory));
+        try {
+            List<X509Certificate> all = TlsSnapshot.certificates(certificateFile(directory));
+            for (X509Certificate trusted : all) {
+                if (all.size() == 1 || TlsSnapshot.isPair(trusted.getPublicKey(), key)) {
+                    return new CertificateAuthority(directory, trusted, key, clock);
+                }
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException(certificateFile(directory) + " is not a certificate", e);
+        }
+        throw new IOException(
+                keyFile(directory) + " is not the key of " + certificateFile(directory));
     }
 
     /**
@@ -122,6 +132,15 @@ public final class CertificateAuthority {
             throw new OperatorException(directory + " already contains a certificate authority");
         }
         PemFiles.createPrivateDirectory(directory);
+        CertificateAuthority created = unsaved(directory, commonName, clock);
+        // Write the key last, because its presence marks the directory as complete.
+        PemFiles.write(certificateFile(directory), created.certificate);
+        PemFiles.write(keyFile(directory), created.key);
+        return created;
+    }
+
+    static CertificateAuthority unsaved(Path directory, String commonName, Clock clock)
+            throws IOException {
         try {
             KeyPair pair = generate();
             X500Name name = name(commonName);
@@ -144,13 +163,23 @@ public final class CertificateAuthority {
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
             X509Certificate certificate = sign(builder, pair.getPrivate());
-            // Write the key last, because its presence marks the directory as complete.
-            PemFiles.write(certificateFile(directory), certificate);
-            PemFiles.write(keyFile(directory), pair.getPrivate());
             return new CertificateAuthority(directory, certificate, pair.getPrivate(), clock);
         } catch (GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the certificate with whose key this authority signs. */
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    PrivateKey key() {
+        return key;
+    }
+
+    RevocationList revocations() {
+        return revocations;
     }
 
     /** Returns the paths that {@link #issue} writes for a subject. */
@@ -223,7 +252,7 @@ public final class CertificateAuthority {
                     Extension.subjectAlternativeName, false, alternativeNames(subject, hosts));
             X509Certificate issued = sign(builder, key);
             if (isRecorded) {
-                record(issued);
+                editRecord(earlier -> earlier + describe(issued).line() + "\n");
             }
             // Processes that watch these files reload only once the certificate and key match.
             PemFiles.write(files.certificate(), issued);
@@ -276,8 +305,10 @@ public final class CertificateAuthority {
         Map<BigInteger, IssuedCertificate> known = new LinkedHashMap<>();
         if (Files.exists(recordFile())) {
             for (String line : Files.readAllLines(recordFile())) {
-                IssuedCertificate each = IssuedCertificate.parse(line);
-                known.put(each.serial(), each);
+                if (!line.equals(AuthorityRotation.MARKER)) {
+                    IssuedCertificate each = IssuedCertificate.parse(line);
+                    known.put(each.serial(), each);
+                }
             }
         }
         Set<BigInteger> revoked = revocations.serials();
@@ -286,7 +317,7 @@ public final class CertificateAuthority {
                 .toList();
     }
 
-    private void record(X509Certificate issued) throws IOException {
+    void editRecord(UnaryOperator<String> edit) throws IOException {
         // Rewritten, not appended to: a power cut during an append can leave a partial line.
         // The lock keeps concurrent `pki issue` commands from dropping each other's lines.
         try (FileChannel lockFile =
@@ -296,7 +327,7 @@ public final class CertificateAuthority {
                                 StandardOpenOption.WRITE);
                 FileLock _ = lockFile.lock()) {
             String earlier = Files.exists(recordFile()) ? Files.readString(recordFile()) : "";
-            DurableFiles.replace(recordFile(), earlier + describe(issued).line() + "\n");
+            DurableFiles.replace(recordFile(), edit.apply(earlier));
         }
     }
 
@@ -308,7 +339,7 @@ public final class CertificateAuthority {
                 false);
     }
 
-    private Path recordFile() {
+    Path recordFile() {
         return directory.resolve("issued.tsv");
     }
 
@@ -340,11 +371,11 @@ public final class CertificateAuthority {
         return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, commonName).build();
     }
 
-    private static Path certificateFile(Path directory) {
+    static Path certificateFile(Path directory) {
         return directory.resolve("ca.crt");
     }
 
-    private static Path keyFile(Path directory) {
+    static Path keyFile(Path directory) {
         return directory.resolve("ca.key");
     }
 }

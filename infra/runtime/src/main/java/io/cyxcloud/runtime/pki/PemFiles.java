@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.pki;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.tls.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,12 +12,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -24,7 +25,6 @@ import java.util.Set;
  * private to the owner.
  */
 public final class PemFiles {
-    private static final int LINE_CHARS = 64;
 
     private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY =
             PosixFilePermissions.fromString("rwx------");
@@ -39,20 +39,16 @@ public final class PemFiles {
     }
 
     static void write(Path file, X509Certificate certificate) throws IOException {
-        try {
-            DurableFiles.replace(file, pem("CERTIFICATE", certificate.getEncoded()));
-        } catch (CertificateEncodingException e) {
-            throw new IllegalStateException(e);
-        }
+        DurableFiles.replace(file, Pem.of(List.of(certificate)));
     }
 
     static void write(Path file, PrivateKey key) throws IOException {
-        writePrivate(file, pem("PRIVATE KEY", key.getEncoded()));
+        writePrivate(file, Pem.of(key));
     }
 
     static void write(Path file, X509CRL revocations) throws IOException {
         try {
-            DurableFiles.replace(file, pem("X509 CRL", revocations.getEncoded()));
+            DurableFiles.replace(file, Pem.of("X509 CRL", revocations.getEncoded()));
         } catch (CRLException e) {
             throw new IllegalStateException(e);
         }
@@ -85,17 +81,15 @@ public final class PemFiles {
     }
 
     static PrivateKey readKey(Path file) throws IOException {
-        String body = Files.readString(file).replaceAll("-----[A-Z ]+-----|\\s", "");
+        String body =
+                Pem.blocks(Files.readString(file))
+                        .getFirst()
+                        .replaceAll("-----[A-Z ]+-----|\\s", "");
         try {
             return KeyFactory.getInstance("EC")
                     .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(body)));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(file + " is not an EC key in PKCS#8", e);
         }
-    }
-
-    private static String pem(String kind, byte[] der) {
-        String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(der);
-        return "-----BEGIN %s-----%n%s%n-----END %s-----%n".formatted(kind, body, kind);
     }
 }

@@ -51,6 +51,13 @@ final class RevocationList {
         return read().keySet().stream().collect(Collectors.toUnmodifiableSet());
     }
 
+    /** Takes over the list, if there is one, from the previous authority. */
+    void signAgain() throws IOException {
+        if (Files.exists(file)) {
+            add(Set.of());
+        }
+    }
+
     /** Revokes certificates. Those already revoked keep their original revocation time. */
     void add(Set<BigInteger> serials) throws IOException {
         Instant now = clock.instant();

@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -43,11 +45,13 @@ public final class TestAuthority {
     private final KeyPair keys = newKeys("EC");
     private final AtomicLong serials = new AtomicLong();
     private final Path caFile;
+    private final String ownPem;
 
     /** Creates an authority and writes its certificate to {@code ca.pem} in the directory. */
     public TestAuthority(Path directory) {
         this.directory = directory;
         PemPair own = certify(NAME, keys, null, VALIDITY);
+        this.ownPem = own.chainPem();
         this.caFile = PemPair.replace(directory.resolve("ca.pem"), own.chainPem());
     }
 
@@ -69,6 +73,13 @@ public final class TestAuthority {
     public PemPair issueEndpoint(String keyAlgorithm) {
         var address = new GeneralName(GeneralName.iPAddress, "127.0.0.1");
         return certify(new X500Name("CN=endpoint"), newKeys(keyAlgorithm), address, VALIDITY);
+    }
+
+    /** Replaces {@code ca.pem} with the certificates of these authorities, as a rotation does. */
+    public void trust(TestAuthority... authorities) {
+        PemPair.replace(
+                caFile,
+                Stream.of(authorities).map(one -> one.ownPem).collect(Collectors.joining()));
     }
 
     /** Replaces the certificate and the key in existing files. */

@@ -1,9 +1,11 @@
 package io.cyxcloud.placement.protocol;
 
+import io.cyxcloud.events.tls.Pem;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.ClientSSLOptions;
@@ -78,14 +80,21 @@ public final class QueryTls {
     }
 
     private <T extends SSLOptions> T with(T options) {
+        // Values, because Vert.x caches a client's TLS context for as long as its options are
+        // equal.
+        TlsSnapshot now = snapshot;
         options.setUseAlpn(true)
                 .setEnabledSecureTransportProtocols(VERSIONS)
                 .setKeyCertOptions(
                         new PemKeyCertOptions()
-                                .setCertPath(files.certificate().toString())
-                                .setKeyPath(files.key().toString()))
-                .setTrustOptions(new PemTrustOptions().addCertPath(files.authority().toString()));
+                                .setCertValue(pem(List.of(now.chain())))
+                                .setKeyValue(Buffer.buffer(Pem.of(now.key()))))
+                .setTrustOptions(new PemTrustOptions().addCertValue(pem(now.authorities())));
         return options;
+    }
+
+    private static Buffer pem(List<X509Certificate> certificates) {
+        return Buffer.buffer(Pem.of(certificates));
     }
 
     /**
@@ -101,15 +110,17 @@ public final class QueryTls {
                 _ -> {
                     try {
                         if (!snapshot.isCurrent()) {
-                            TlsSnapshot fresh = TlsSnapshot.read(files);
+                            TlsSnapshot previous = snapshot;
+                            snapshot = TlsSnapshot.read(files);
                             reload.get()
-                                    .onSuccess(_ -> {
-                                        snapshot = fresh;
-                                        LOG.info(
-                                                "reloaded the TLS files of {}",
-                                                files.certificate());
-                                    })
-                                    .onFailure(this::logUnusable);
+                                    .onSuccess(_ ->
+                                            LOG.info(
+                                                    "reloaded the TLS files of {}",
+                                                    files.certificate()))
+                                    .onFailure(cause -> {
+                                        snapshot = previous;
+                                        logUnusable(cause);
+                                    });
                         }
                     } catch (IOException e) {
                         logUnusable(e);

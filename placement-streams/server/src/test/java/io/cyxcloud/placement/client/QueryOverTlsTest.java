@@ -309,6 +309,32 @@ class QueryOverTlsTest {
     }
 
     @Test
+    void followsARotationOfTheAuthority(@TempDir Path directory) throws Exception {
+        TestAuthority old = new TestAuthority(directory);
+        TestAuthority next = new TestAuthority(Files.createDirectory(directory.resolve("next")));
+        next.trust(old, next);
+        TlsFiles serverTls = old.issue("metadata", "p1");
+        TlsFiles clientTls = old.issue("gateway", "g1");
+        TlsFiles thiefTls = next.issue("gateway", "thief");
+        old.renew(thiefTls, "gateway", "thief");
+        QueryEndpoint at = free();
+        open.add(new QueryServer(at, serverTls, new Backend(at), 2));
+        HttpRoute client = new HttpRoute(List.of(at), clientTls);
+        HttpRoute thief = new HttpRoute(List.of(at), thiefTls);
+        open.addAll(List.of(client, thief));
+        warm(client);
+        warm(thief);
+
+        next.renew(serverTls, "metadata", "p1");
+        next.renew(clientTls, "gateway", "g1");
+        old.trust(next);
+
+        awaitResponse(thief, new NotOwnerResponse(0));
+        warm(client);
+        assertThat(thief.query(new FindBucket("b"), WITHIN)).isEqualTo(new NotOwnerResponse(0));
+    }
+
+    @Test
     void renewedCertificatesServeNewConnections(@TempDir Path own) throws Exception {
         TestAuthority authority = new TestAuthority(own);
         TlsFiles serverTls = authority.issue("metadata", "p1");
@@ -339,7 +365,7 @@ class QueryOverTlsTest {
         TlsSnapshot files = TlsSnapshot.read(tls);
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        store.setCertificateEntry("authority", files.authority());
+        store.setCertificateEntry("authority", files.authorities().getFirst());
         String pem = Files.readString(tls.key()).replaceAll("-----[A-Z ]+-----|\\s", "");
         var key =
                 KeyFactory.getInstance("EC")

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
+import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.FrameLane;
@@ -9,6 +10,7 @@ import io.cyxcloud.shardstore.protocol.PeerTls;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.netty.util.collection.LongObjectHashMap;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,9 @@ final class ClientLink {
     /** The disk has long discarded an upload that was idle for this long. */
     private static final long UPLOAD_IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
 
+    /** Limits the reconnections to a disk that has yet to get its certificate from a new CA. */
+    private static final long AGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
     private final PeerIdentity expected;
     private final DiskConnection owner;
     private final ShardClientConfig config;
@@ -35,6 +40,9 @@ final class ClientLink {
 
     /** The time of the last piece of each open upload. */
     private final Map<Long, Long> uploads = new HashMap<>();
+
+    /** This end's certificate and, after the handshake, the disk's. */
+    private final List<X509Certificate> certificates = new ArrayList<>();
 
     private int requestsMax;
     private int bytesMax;
@@ -60,6 +68,7 @@ final class ClientLink {
         this.config = config;
         this.quicRequestsMax = transport.quicRequestsMax();
         this.channel = channel;
+        certificates.add(owner.credentials().snapshot().certificate());
     }
 
     /** Verifies the peer after the TLS handshake and sends HELLO on the control lane. */
@@ -77,10 +86,22 @@ final class ClientLink {
             abort(e);
             return;
         }
+        certificates.add(PeerTls.certificate(session));
         verified = true;
         control = first;
         helloNanos = System.nanoTime();
         first.send(hello());
+    }
+
+    /** Leaves a revoked disk at once, and an outgoing CA without failing a request. */
+    void checkCertificates(long nowNanos) {
+        TlsSnapshot files = owner.credentials().snapshot();
+        if (files.isRevoked(certificates.getLast())) {
+            abort(new ShardException(ShardFailure.UNAVAILABLE, expected + " is no longer trusted"));
+        } else if (nowNanos - helloNanos > AGE_NANOS_MIN
+                && certificates.stream().anyMatch(files::isSuperseded)) {
+            owner.retire();
+        }
     }
 
     private Frame.Hello hello() {

@@ -350,6 +350,7 @@ final class DiskConnection implements DiskRoute {
     }
 
     private void checkIdle(ClientLink open, long now) {
+        open.checkCertificates(now);
         boolean hasUploads = open.expireUploads(now);
         if (!open.isIdle() || !waiting.isEmpty()) {
             return;
@@ -368,7 +369,7 @@ final class DiskConnection implements DiskRoute {
         return new ShardException(ShardFailure.TIMEOUT, "disk " + disk + ": request timed out");
     }
 
-    /** Marks a QUIC connection at its request limit. It closes after its last upload. */
+    /** Sends new requests to another connection. This one closes after its last upload. */
     void retire() {
         retired = true;
     }

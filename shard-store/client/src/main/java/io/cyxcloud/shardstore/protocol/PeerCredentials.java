@@ -136,7 +136,12 @@ public final class PeerCredentials {
         return PeerIdentity.of(loaded.snapshot().chain()[0]);
     }
 
-    /** Returns whether the certificate is on the CA's current revocation list. */
+    /** Returns the current contents of the files. */
+    public TlsSnapshot snapshot() {
+        return current().snapshot();
+    }
+
+    /** Returns whether the certificate is revoked by now, or its CA retired. */
     public boolean isRevoked(X509Certificate certificate) {
         return current().snapshot().isRevoked(certificate);
     }
@@ -150,7 +155,6 @@ public final class PeerCredentials {
     }
 
     private synchronized void refresh(long now) {
-        checkedNanos = now;
         try {
             if (!loaded.snapshot().isCurrent()) {
                 loaded = load();
@@ -161,6 +165,7 @@ public final class PeerCredentials {
                     "changed TLS files are unusable, keeping the previous ones: {}",
                     e.getMessage());
         }
+        checkedNanos = now; // Last, so that other threads wait for the new files.
     }
 
     private Loaded load() throws IOException {

@@ -45,7 +45,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setCertificateEntry("authority", files.authority());
+            for (X509Certificate authority : files.authorities()) {
+                store.setCertificateEntry("authority" + store.size(), authority);
+            }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
             for (TrustManager each : factory.getTrustManagers()) {
@@ -139,6 +141,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[] {files.authority()};
+        return files.authorities().toArray(X509Certificate[]::new);
     }
 }

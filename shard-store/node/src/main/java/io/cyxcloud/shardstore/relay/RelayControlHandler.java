@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.relay;
 
+import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.PeerTls;
@@ -30,6 +31,7 @@ final class RelayControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     private final SslHandler ssl;
+    private final PeerCredentials credentials;
     private final int keepaliveMs;
     private final Listener listener;
     private boolean isRelay;
@@ -40,8 +42,10 @@ final class RelayControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
      *
      * @param keepaliveMs interval between keepalives, which the relay echoes
      */
-    RelayControlHandler(SslHandler ssl, int keepaliveMs, Listener listener) {
+    RelayControlHandler(
+            SslHandler ssl, PeerCredentials credentials, int keepaliveMs, Listener listener) {
         this.ssl = ssl;
+        this.credentials = credentials;
         this.keepaliveMs = keepaliveMs;
         this.listener = listener;
     }
@@ -86,6 +90,10 @@ final class RelayControlHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
         if (!isRelay) {
+            return;
+        }
+        if (credentials.isRevoked(PeerTls.certificate(ssl.engine().getSession()))) {
+            fail(context, new IllegalStateException("its certificate is revoked"));
             return;
         }
         RelaySignal.read(message)

@@ -177,7 +177,10 @@ public final class RelayedEndpoint implements AutoCloseable {
                 .addLast(new FixedLengthFrameDecoder(RelaySignal.SIZE_BYTES))
                 .addLast(
                         new RelayControlHandler(
-                                ssl, keepaliveTimeoutMs / KEEPALIVES_PER_TIMEOUT, session));
+                                ssl,
+                                credentials,
+                                keepaliveTimeoutMs / KEEPALIVES_PER_TIMEOUT,
+                                session));
     }
 
     /** The state of one control connection to a relay. */

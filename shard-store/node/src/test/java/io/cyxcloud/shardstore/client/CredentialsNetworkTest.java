@@ -120,6 +120,35 @@ class CredentialsNetworkTest {
         assertThat(connections(server)).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"TCP", "QUIC"})
+    void followsARotationOfTheAuthority(Transport transport) throws Exception {
+        TestAuthority next = new TestAuthority(Files.createDirectory(directory.resolve("next")));
+        authority.trust(authority, next);
+        next.trust(authority, next);
+        ShardServer server = server(ServerTransports.both());
+        ShardClient client = client(transport, 5_000, 60_000);
+        client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
+
+        next.renew(nodeTls, "disk", "n1");
+        next.renew(gatewayTls, "gateway", "g1");
+        Awaitility.await()
+                .until(() -> {
+                    client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS); // None may fail.
+                    return connections(server) > 1 && server.connectionCount() == 1;
+                });
+
+        gatewayTls = next.issue("gateway", "thief"); // Its own ca.pem keeps both authorities.
+        authority.renew(gatewayTls, "gateway", "thief");
+        ShardClient thief = client(transport, 5_000, 60_000);
+        thief.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
+        authority.trust(next);
+        Awaitility.await().until(() -> server.connectionCount() == 1);
+        assertThatThrownBy(() -> thief.ping(DISK, endpoint).get(20, TimeUnit.SECONDS))
+                .hasCauseInstanceOf(ShardException.class);
+        client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
+    }
+
     @Test
     void revokedNodesAreRejectedByTheirClients() throws Exception {
         var _ = server(ServerTransports.both());

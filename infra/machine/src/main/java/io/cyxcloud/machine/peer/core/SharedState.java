@@ -181,17 +181,34 @@ public record SharedState(
      * @param before the files from which {@code after} was derived
      */
     public SharedState edit(Map<String, String> before, Map<String, String> after) {
+        for (String name :
+                List.of(AUTHORITY, AUTHORITY_KEY, ENDPOINT_AUTHORITY, ENDPOINT_PKI + "/ca.key")) {
+            if (after.containsKey(name) && !after.get(name).equals(before.get(name))) {
+                throw new OperatorException("only 'cyxcloud pki rotate' can replace a CA");
+            }
+        }
+        return replace(before, after, invitations);
+    }
+
+    /** Like {@link #edit}, but may change the CAs. A join token ends with the CA that it names. */
+    public SharedState rotate(Map<String, String> before, Map<String, String> after) {
+        boolean isSame = Objects.equals(files.get(AUTHORITY), after.get(AUTHORITY));
+        return replace(before, after, isSame ? invitations : List.of());
+    }
+
+    private SharedState replace(
+            Map<String, String> before, Map<String, String> after, List<Invitation> open) {
         Map<String, String> next = new TreeMap<>(files);
         after.forEach((name, text) -> {
             if (text.equals(before.get(name)) || text.equals(files.get(name))) {
                 return;
             }
-            if (name.equals(AUTHORITY)
-                    || name.equals(AUTHORITY_KEY)
-                    || name.startsWith(ENDPOINT_PKI)) {
-                throw new OperatorException("the cluster's CA cannot be replaced");
-            }
-            if (!Objects.equals(before.get(name), files.get(name))) {
+            // The files of a CA depend on each other: its key signs the revocation list.
+            String group =
+                    name.substring(0, name.contains("/") ? name.indexOf('/') : name.length());
+            if (FILES.stream()
+                    .filter(one -> one.startsWith(group))
+                    .anyMatch(one -> !Objects.equals(before.get(one), files.get(one)))) {
                 throw new OperatorException(
                         name
                                 + " was changed by another command; nothing was changed, so try again");
@@ -203,7 +220,7 @@ public record SharedState(
                     "the shared files would exceed %,d bytes: destroy retired key versions first"
                             .formatted(FILE_CHARS_MAX));
         }
-        return new SharedState(next, invitations, admissions, removals);
+        return new SharedState(next, open, admissions, removals);
     }
 
     /** Omits the files, which are secret. */

@@ -1,0 +1,173 @@
+package io.cyxcloud.machine.peer;
+
+import static io.cyxcloud.machine.peer.PeerClient.LOCAL_WORK;
+import static io.cyxcloud.machine.peer.SharedAuthority.ENDPOINT;
+import static io.cyxcloud.machine.peer.SharedAuthority.INTERNAL;
+import static io.cyxcloud.runtime.pki.RotationPhase.CANCEL;
+import static io.cyxcloud.runtime.pki.RotationPhase.REISSUE;
+import static io.cyxcloud.runtime.pki.RotationPhase.RETIRE;
+import static io.cyxcloud.runtime.pki.RotationPhase.TRUST;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cyxcloud.events.tls.TlsSnapshot;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.machine.peer.PeerCall.Gossip;
+import io.cyxcloud.machine.peer.core.SharedState;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.RotationPhase;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SharedAuthorityTest {
+    private final Path directory;
+    private final TestMachine first;
+    private final TestMachine second;
+    private final TestMachine third;
+
+    SharedAuthorityTest(@TempDir Path directory) {
+        this.directory = directory;
+        first = new TestMachine(directory.resolve("first"));
+        second = new TestMachine(directory.resolve("second"));
+        third = new TestMachine(directory.resolve("third"));
+    }
+
+    @AfterEach
+    void stop() {
+        List.of(first, second, third).forEach(TestMachine::close);
+    }
+
+    @Test
+    void eachPhaseWaitsForAllMachinesAndAnOldDiskUndoesNone() throws Exception {
+        second.join(first.found().invite());
+        third.join(first.invite());
+        Path ledger = third.disk(1).resolve("cluster/keys/shared.json");
+        byte[] stale = Files.readAllBytes(ledger);
+        var old = own(first).certificate();
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            third.close();
+            assertThatThrownBy(() -> run(phase)).hasMessageContaining("no response from m3. Start");
+            third.restart();
+            assertThat(first.restart().admin().lastPhase(INTERNAL).next()).isEqualTo(phase);
+            run(phase);
+        }
+        third.close();
+        Files.write(ledger, stale);
+        for (TestMachine machine : List.of(first, second, third.restart())) {
+            assertThat(own(machine).isRevoked(old)).isTrue();
+            assertThat(machine.admin().responding(machine.store().current())).hasSize(3);
+        }
+    }
+
+    @Test
+    void theOldKeyDoesNotFetchTheNewOne() throws Exception {
+        second.join(first.found().invite());
+        String token = first.invite();
+        SharedFiles.write(directory, SharedFiles.read(first.run().shared()));
+        CertificateAuthority stolen =
+                CertificateAuthority.open(INTERNAL.in(directory), Clock.systemUTC());
+        Gossip gossip = new Gossip(first.store().current(), first.files().ledger().committed());
+        List<PeerClient> thieves = new ArrayList<>();
+        for (int machine : List.of(1, 2, 9)) {
+            TlsFiles forged = stolen.issue(PeerSockets.identityOf(machine), List.of());
+            thieves.add(
+                    new PeerClient(
+                            PeerSockets.of(
+                                    new TlsFiles(
+                                            forged.certificate(),
+                                            forged.key(),
+                                            first.run().pki().resolve("ca.crt")))));
+            thieves.getLast().call(first.target(), PeerCall.EXCHANGE, gossip, LOCAL_WORK);
+        }
+        for (RotationPhase phase : List.of(TRUST, REISSUE)) {
+            run(phase);
+            for (PeerClient thief : thieves) {
+                assertThatThrownBy(() ->
+                                thief.call(first.target(), PeerCall.EXCHANGE, gossip, LOCAL_WORK))
+                        .hasMessageContaining("being rotated");
+            }
+            assertThatThrownBy(first::invite).hasMessageContaining("no machine can join");
+        }
+        PeerClient thief = thieves.getFirst();
+        try (Socket socket = new Socket()) {
+            var established = thief.connect(socket, first.target());
+            run(RETIRE);
+            assertThatThrownBy(() -> thief.exchange(established, PeerCall.EXCHANGE, gossip))
+                    .hasMessageContaining("retired");
+        }
+        assertThatThrownBy(() -> thief.call(first.target(), PeerCall.ROSTER, true, LOCAL_WORK))
+                .isInstanceOf(IOException.class);
+        assertThat(first.files().ledger().committed().state().invitations()).isEmpty();
+        assertThatThrownBy(() -> third.join(token)).hasMessageContaining("create another");
+        third.join(first.invite());
+    }
+
+    @Test
+    void aMajorityCancelsForAMachineThatHasMoved() throws Exception {
+        second.join(first.found().invite());
+        third.join(first.invite());
+        run(TRUST);
+        third.address = TestMachine.newAddress();
+        third.restart();
+        assertThatThrownBy(() -> run(REISSUE)).hasMessageContaining("no response from m3");
+        run(CANCEL);
+        assertThat(own(third.restart()).authorities()).hasSize(1);
+    }
+
+    @Test
+    void anEditWithTheOldKeyCannotOverlapARotation() throws Exception {
+        SharedState before = first.found().files().ledger().committed().state();
+        run(TRUST);
+        SharedState now = first.files().ledger().committed().state();
+        assertThatThrownBy(() -> now.edit(before.files(), Map.of("pki/ca.crl", "list")))
+                .hasMessageContaining("changed by another command");
+        assertThatThrownBy(() -> now.edit(now.files(), before.files()))
+                .hasMessageContaining("pki rotate");
+    }
+
+    @Test
+    void replacesTheEndpointAuthorityAloneAndReportsWhatIsDue() throws Exception {
+        PeerIdentity gateway = new PeerIdentity(PeerRole.GATEWAY, "m1");
+        TlsFiles endpoint = first.found().files().endpointCertificate(gateway, List.of("s3.test"));
+        var old = TlsSnapshot.read(endpoint).certificate();
+        var internal = own(first).certificate();
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            first.admin().rotate(ENDPOINT, phase, Duration.ZERO);
+            TlsSnapshot now = TlsSnapshot.read(endpoint);
+            assertThat(now.certificate().equals(old)).isEqualTo(phase == TRUST);
+            assertThat(now.isRevoked(old)).isEqualTo(phase == RETIRE);
+            assertThat(first.service().problems())
+                    .hasSize(phase == RETIRE ? 0 : 1)
+                    .allMatch(text -> text.contains("--self-signed --phase " + phase.next()));
+        }
+        assertThat(own(first).certificate()).isEqualTo(internal);
+
+        first.clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(3650 - 179));
+        assertThat(first.restart().service().problems())
+                .singleElement()
+                .asString()
+                .contains("CA is valid only until", "pki rotate");
+    }
+
+    private void run(RotationPhase phase) throws Exception {
+        first.admin().rotate(INTERNAL, phase, Duration.ZERO);
+    }
+
+    private static TlsSnapshot own(TestMachine machine) throws IOException {
+        return TlsSnapshot.read(
+                machine.files()
+                        .certificate(PeerSockets.identityOf(machine.store().self().number())));
+    }
+}
