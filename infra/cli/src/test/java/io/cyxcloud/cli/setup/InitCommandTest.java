@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,22 @@ class InitCommandTest {
         assertThat(files().get("pki/disk-node-1.key")).isEqualTo(first.get("pki/disk-node-1.key"));
         assertThat(files().get("keys/master.key")).isEqualTo(first.get("keys/master.key"));
         assertThat(files().get("credentials")).isEqualTo(first.get("credentials"));
+    }
+
+    @Test
+    void theAuthorityIsRotatedPhaseByPhase() throws IOException {
+        assertThat(run("disk:node-1")).isZero();
+        var before = files();
+        CommandLine line = CyxCloud.commandLine().setErr(new PrintWriter(printed, true));
+        String pki = "--dir=" + directory.resolve("secrets/pki");
+        assertThat(line.execute("pki", "rotate", pki)).isNotZero();
+        assertThat(printed.toString()).contains("run each with --phase");
+        for (String phase : List.of("trust", "reissue", "retire")) {
+            assertThat(line.execute("pki", "rotate", pki, "--phase", phase)).isZero();
+        }
+        for (String file : List.of("pki/ca.crt", "pki/ca.key", "pki/disk-node-1.crt")) {
+            assertThat(files().get(file)).doesNotContain(before.get(file));
+        }
     }
 
     @Test

@@ -219,6 +219,7 @@ final class PeerServer implements AutoCloseable {
             if (!isGuarded && guard.covers(route.get().call())) { // A rotation has just begun.
                 guard.verify(PeerSockets.certificateOf(tls));
             }
+            sockets.requireTrusted(tls);
             return response;
         } catch (OperatorException | IllegalArgumentException e) {
             return PeerFrame.of(PeerFrame.REJECTED, String.valueOf(e.getMessage()));

@@ -340,10 +340,7 @@ final class ClientLink {
         channel.close();
     }
 
-    /**
-     * Closes the connection if HELLO has not arrived, so that a silent peer cannot block requests
-     * forever.
-     */
+    /** Closes the connection unless HELLO has arrived, so that a silent peer blocks no request. */
     void abortUnlessReady() {
         if (!isReady()) {
             abort(new ShardException(ShardFailure.UNAVAILABLE, "timed out waiting for HELLO"));

@@ -369,7 +369,7 @@ final class DiskConnection implements DiskRoute {
         return new ShardException(ShardFailure.TIMEOUT, "disk " + disk + ": request timed out");
     }
 
-    /** Sends new requests to another connection. This one closes after its last upload. */
+    /** Stops new requests. The connection closes after its last upload. */
     void retire() {
         retired = true;
     }

@@ -143,9 +143,11 @@ class CredentialsNetworkTest {
         ShardClient thief = client(transport, 5_000, 60_000);
         thief.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
         authority.trust(next);
-        Awaitility.await().until(() -> server.connectionCount() == 1);
-        assertThatThrownBy(() -> thief.ping(DISK, endpoint).get(20, TimeUnit.SECONDS))
-                .hasCauseInstanceOf(ShardException.class);
+        Awaitility.await()
+                .untilAsserted(() ->
+                        assertThatThrownBy(
+                                        () -> thief.ping(DISK, endpoint).get(20, TimeUnit.SECONDS))
+                                .hasCauseInstanceOf(ShardException.class));
         client.ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
     }
 

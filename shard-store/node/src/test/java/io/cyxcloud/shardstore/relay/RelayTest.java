@@ -294,6 +294,26 @@ class RelayTest {
         }
     }
 
+    @Test
+    void aDiskLeavesARelayOfARetiredAuthorityUntilItIsReissued() throws Exception {
+        TestAuthority next = new TestAuthority(Files.createDirectory(directory.resolve("next")));
+        authority.trust(authority, next);
+        next.trust(authority, next);
+        DiskEndpoint endpoint = freeEndpoint();
+        TlsFiles relayTls = authority.issue("relay", "r1");
+        Relay relay = new Relay(endpoint, LIMITS, relayTls, threads);
+        open.add(relay);
+        relay.start();
+        RelayedEndpoint node = disk(DISK, next.issue("disk", "n1"), endpoint);
+        await().until(() -> node.current().isPresent());
+
+        next.trust(next);
+        await().until(() -> relay.stats().diskCount() == 0);
+        next.renew(relayTls, "relay", "r1");
+        await().until(() -> relay.stats().diskCount() == 1);
+        client(next.issue("gateway", "g2")).ping(DISK, endpoint).get(20, TimeUnit.SECONDS);
+    }
+
     private Relay relay(DiskEndpoint endpoint, NetThreads loops) throws IOException {
         Relay relay = new Relay(endpoint, LIMITS, authority.issue("relay", "r1"), loops);
         open.add(relay);
