@@ -19,15 +19,41 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocket;
 
 /** Rotates the CA of a running server. */
 final class AuthorityChanges {
     private AuthorityChanges() {}
+
+    /** Rotates while a client with the SDK's default retries writes and reads {@code rotated}. */
+    static void rotateWhileWriting(TestServer server, Path scratch, String bucket, int sizeBytes)
+            throws Exception {
+        URI endpoint = URI.create(server.local().info().endpoint());
+        try (var s3 = TestServer.client(endpoint, bucket, 3);
+                var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var rotation =
+                    threads.submit(() -> {
+                        rotate(server, scratch);
+                        return true;
+                    });
+            await().atMost(TestServer.WAIT_MAX)
+                    .pollInterval(Duration.ofMillis(250))
+                    .until(() -> {
+                        boolean isDone = rotation.isDone();
+                        s3.put("rotated", sizeBytes);
+                        assertThat(s3.get("rotated")).hasSize(sizeBytes);
+                        return isDone;
+                    });
+            var _ = rotation.get();
+        }
+    }
 
     /** Checks that the internal TCP ports accept an operator before the rotation, and not after. */
     static void rotate(TestServer server, Path scratch) throws Exception {

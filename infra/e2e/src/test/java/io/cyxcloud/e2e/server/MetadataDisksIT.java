@@ -50,8 +50,7 @@ class MetadataDisksIT {
             objects.createBucket();
             objects.put("before", OBJECT_BYTES);
             server.requireNoWarnings();
-            AuthorityChanges.rotate(server, directory);
-            objects.put("rotated", OBJECT_BYTES);
+            AuthorityChanges.rotateWhileWriting(server, directory, BUCKET, OBJECT_BYTES);
             server.kill();
 
             ssds.forEach(ssd -> options.add("--metadata-dir=" + ssd));
