@@ -50,6 +50,7 @@ class MetadataDisksIT {
             objects.createBucket();
             objects.put("before", OBJECT_BYTES);
             server.requireNoWarnings();
+            AuthorityChanges.rotateWhileWriting(server, directory, BUCKET, OBJECT_BYTES);
             server.kill();
 
             var theft = new DiskTheft(server, directory);
@@ -87,7 +88,7 @@ class MetadataDisksIT {
             var _ = server.output(recover.toArray(String[]::new));
             server.start(options);
             server.awaitReady();
-            for (String key : List.of("before", "after")) {
+            for (String key : List.of("before", "rotated", "after")) {
                 assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, OBJECT_BYTES));
             }
         }
