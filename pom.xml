@@ -39,6 +39,7 @@
     <module>perf</module>
     <module>infra/dist</module>
     <module>infra/testkit/cluster</module>
+    <module>infra/testcontainers</module>
     <module>infra/e2e</module>
   </modules>
 
@@ -47,6 +48,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <kafka.version>4.2.2</kafka.version>
     <netty.version>4.2.18.Final</netty.version>
+    <netty.platform>linux-x86_64</netty.platform>
     <tcnative.version>2.0.84.Final</tcnative.version>
     <vertx.version>5.1.6</vertx.version>
     <avro.version>1.12.2</avro.version>
@@ -153,7 +155,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>linux-x86_64</classifier>
+        <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${tcnative.version}</version><classifier>${netty.platform}</classifier>
         <exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
@@ -243,6 +245,11 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>arm64</id>
+      <activation><os><arch>aarch64</arch></os></activation>
+      <properties><netty.platform>linux-aarch_64</netty.platform></properties>
+    </profile>
     <profile>
       <!-- If Maven runs on an older JDK, compile and test with an installed JDK 25. The plugin is not marked thread-safe, but
            it discovers the JDKs in this parent project, before modules build in parallel; .mvn/jvm.config hides the warning. -->

@@ -47,6 +47,7 @@ install_for_tests() {
   command -v kcat >/dev/null || missing+=(kcat)
   if [[ -n "${CYX_LONG:-}" ]]; then # for the image and the unit
     command -v runc >/dev/null || missing+=(runc)
+    command -v skopeo >/dev/null || missing+=(skopeo)
     command -v tini-static >/dev/null || missing+=(tini)
     [[ -x /lib/systemd/systemd ]] || missing+=(systemd)
   fi

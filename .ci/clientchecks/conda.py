@@ -15,6 +15,7 @@ ENVIRONMENTS = {
     "sources": "minio-server=2025.01.20.14.49.07 minio-client=2025.08 seaweedfs=4.18",
     "analysts": "python-confluent-kafka=2.13 fastavro httpx attrs cachetools authlib",
     "minio-py": "minio=7.2.20",
+    "actionlint": "actionlint=1.7",
 }
 CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
 ROOT = os.path.abspath(os.environ.get("CYX_CONDA") or os.path.join(CACHE, "cyxcloud", "clients"))

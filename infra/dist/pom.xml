@@ -53,6 +53,7 @@
             </macrodef>
             <keep-native jar="rocksdbjni" library="librocksdbjni-${rocksdb.platform}.so"/>
             <keep-native jar="zstd-jni" library="linux/${os.arch}/*.so"/>
+            <keep-native jar="lz4-java" library="net/jpountz/util/linux/${os.arch}/*.so"/>
             <keep-native jar="snappy-java" library="org/xerial/snappy/native/Linux/${snappy.arch}/libsnappyjava.so"/>
 
             <!-- The JVM verifies a signed jar at every start, and leaves its classes out of CDS archives. -->

@@ -1,15 +1,15 @@
-# The context is an unpacked distribution: `docker build -f deploy/container/Dockerfile -t cyxcloud .`
-# deploy/container/image builds the same image without a base image from a registry.
+# In a checkout: `docker build -f infra/dist/deploy/container/Dockerfile -t cyxcloud .`
+# The script `image` builds the same image without base images from a registry.
+FROM eclipse-temurin:25-jdk AS build
+COPY . /src
+RUN /src/infra/dist/packaging/assemble /opt/cyxcloud
+
 FROM debian:12-slim
-# Health checks that were written for MinIO run curl or `mc ready`.
-RUN apt-get update && apt-get install --yes --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
-RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
- && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud /data /data1 /data2 /data3 /data4
-# MinIO's certificates are mounted at /root/.minio/certs.
-RUN chmod 711 /root
-COPY . /opt/cyxcloud
-RUN for name in cyxcloud minio; do ln -s /opt/cyxcloud/deploy/container/enter /usr/bin/$name; done \
- && ln -s /opt/cyxcloud/deploy/container/ready /usr/bin/mc
+COPY infra/dist/deploy/container/packages /tmp/
+RUN apt-get update && apt-get install --yes --no-install-recommends $(grep -v '^#' /tmp/packages) \
+ && rm -rf /var/lib/apt/lists/* /tmp/packages
+COPY --from=build /opt/cyxcloud /opt/cyxcloud
+RUN /opt/cyxcloud/deploy/container/setup /
 # Without it, the JVM cannot pass on object keys and file names that are not ASCII.
 ENV LANG=C.UTF-8
 WORKDIR /var/lib/cyxcloud

@@ -19,6 +19,7 @@ import io.cyxcloud.server.machine.Machine;
 import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.server.machine.ServerEnvironment;
 import io.cyxcloud.tools.restore.ResumeCheck;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -215,9 +216,21 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
+    /** Java has no Unix datagram sockets, so systemd's own program sends the message. */
+    private static void notifySystemd() {
+        if (System.getenv("NOTIFY_SOCKET") != null) {
+            try {
+                var _ = new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+            } catch (IOException e) {
+                warn("cannot tell systemd that the server is ready: " + e.getMessage());
+            }
+        }
+    }
+
     private void runReady(Machine machine, ShutdownSignal stop) throws Exception {
         double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
         report(String.format(Locale.ROOT, "Ready in %.1f s.", seconds));
+        notifySystemd();
         CompletableFuture.delayedExecutor(REMAINING_DELAY_MS, TimeUnit.MILLISECONDS)
                 .execute(() -> {
                     KernelWarmup.start();

@@ -14,16 +14,16 @@ import java.util.List;
  * @param config the image's working directory, entry point, command and health check
  */
 record ContainerImage(Path root, JsonNode config) {
-    /** Unpacks an archive in the format of {@code docker save} into a new directory. */
+    /** Unpacks an OCI archive into a new directory. Skopeo verifies its digests. */
     static ContainerImage unpack(Path archive, Path directory) throws IOException {
+        Shell.run("skopeo", "copy", "oci-archive:" + archive + ":latest", "dir:" + directory);
         Path root = Files.createDirectories(directory.resolve("root"));
-        Shell.run("tar", "xzf", archive.toString(), "-C", directory.toString());
-        JsonNode manifest = read(directory.resolve("manifest.json")).get(0);
-        Path layer = directory.resolve(manifest.at("/Layers/0").asText());
+        JsonNode manifest = read(directory.resolve("manifest.json"));
+        Path layer = blob(directory, manifest.at("/layers/0"));
         Shell.run("tar", "xf", layer.toString(), "--numeric-owner", "-C", root.toString());
         Files.delete(layer);
         return new ContainerImage(
-                root, read(directory.resolve(manifest.get("Config").asText())).get("config"));
+                root, read(blob(directory, manifest.get("config"))).get("config"));
     }
 
     /** Returns the list at a JSON pointer of the configuration. */
@@ -37,6 +37,10 @@ record ContainerImage(Path root, JsonNode config) {
             Shell.run("cp", "-a", root + mountPoint, directory.toString());
         }
         return Files.createDirectories(directory);
+    }
+
+    private static Path blob(Path directory, JsonNode descriptor) {
+        return directory.resolve(descriptor.get("digest").asText().replace("sha256:", ""));
     }
 
     private static JsonNode read(Path file) throws IOException {

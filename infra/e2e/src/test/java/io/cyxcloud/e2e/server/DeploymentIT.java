@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
  * Runs a release as an operator would: the compose files with the container image, and the commands
- * of the installation guide under systemd. Needs root on Debian, {@code runc}, {@code tini} and
- * systemd. It builds the release, unless {@code -Drelease=DIR} names one.
+ * of the installation guide under systemd. Needs root on Debian, {@code runc}, {@code tini}, {@code
+ * skopeo} and systemd. It builds the release, unless {@code -Drelease=DIR} names one.
  */
 @Tag("faults")
 @Tag("long")
@@ -38,6 +38,7 @@ class DeploymentIT {
     private static final Path GUIDE = Path.of("../../docs/operations/install.md");
     private static final Pattern SCRIPT = Pattern.compile("(?s)```sh\n(.*?)\n *```");
     private static final String BUCKET = "first";
+    private static final String SECRET = "/etc/cyxcloud/cluster-secret";
     private static final int S3_PORT = 9_000;
 
     /** One inline and one erasure-coded object. */
@@ -54,9 +55,16 @@ class DeploymentIT {
     private static final String AWAIT_STATUS =
             "for i in $(seq 20); do cyxcloud status" + OR_DEGRADED + " && exit 0; done; exit 2";
 
+    private static final String PORTABLE =
+            """
+            rm /opt/cyxcloud/lib/netty-*-linux-*.jar
+            systemctl set-environment CYXCLOUD_JAVA_OPTS='-XX:MaxVectorSize=16 -Dcyxcloud.rs.kernel=narrow'
+            """;
+
     @TempDir private static Path directory;
     private static ContainerImage image;
     private static Path distribution;
+    private static Path debianPackage;
 
     @BeforeAll
     static void unpackRelease() throws IOException {
@@ -66,6 +74,8 @@ class DeploymentIT {
             Shell.run(DEPLOY.resolve("release").toString(), "--out", release.toString());
         }
         distribution = find(release, "*-linux-*.tar.gz");
+        debianPackage = find(release, "*.deb");
+        Shell.script("cd $1; sha256sum --check SHA256SUMS", release);
         image = ContainerImage.unpack(find(release, "*-image-*"), directory.resolve("image"));
     }
 
@@ -84,6 +94,7 @@ class DeploymentIT {
             Container server = project.service("cyxcloud");
             write(server.url(S3_PORT), TestServer.ROOT, "größe");
             assertThat(server.exec("sh", "-c", AWAIT_STATUS)).contains("RS(2,2)");
+            assertThat(server.exec("ldconfig", "-p")).contains("libisal.so.2");
 
             assertThat(server.stop("TERM")).isZero();
             assertThat(server.output()).doesNotContain("warning:", "Warning:", "WARNING");
@@ -130,22 +141,63 @@ class DeploymentIT {
     }
 
     @Test
-    void theGuideInstallsTwoMachines() throws Exception {
-        List<String> scripts =
-                SCRIPT.matcher(Files.readString(GUIDE))
-                        .results()
-                        .map(block -> block.group(1))
-                        .toList();
-        String install = scripts.get(0);
+    void anotherUserBuildsTheSamePackage() throws IOException {
+        Shell.script(
+                """
+                work=$(mktemp -d); trap 'rm -r $work' EXIT
+                cp -r ../dist/packaging/debian $1 $work; chown -R nobody $work; cd $work; umask 077
+                setpriv --reuid nobody --regid nogroup --clear-groups debian/build *.tar.gz again.deb
+                cmp again.deb $2
+                """,
+                distribution,
+                debianPackage);
+    }
+
+    @Test
+    void thePackageUploadsInThreeCommandsAndNeverDeletesData() throws Exception {
+        String commands = guide("apt install");
+        assertThat(commands).hasLineCount(3).doesNotContain(";", "&", "|");
+        String compare = "cyxcloud cat s3://first/NOTICE | cmp - /opt/cyxcloud/NOTICE";
+        String pid = "systemctl show --value --property MainPID cyxcloud";
         try (MachineNetwork network = new MachineNetwork();
-                SystemdHost first = host("first", network)) {
+                SystemdHost host = host("package", network, debianPackage)) {
+            host.boot(0);
+            String output = host.run(commands);
+            String secret = host.run("cat " + SECRET).strip();
+            assertThat(output).contains("Back it up").doesNotContain(secret);
+            assertThat(host.run("stat -c %U:%a " + SECRET)).isEqualTo("root:600\n");
+            assertThat(host.run("cat /run/credentials/cyxcloud.service/cluster-secret"))
+                    .contains(secret);
+            assertThat(host.run("dpkg --listfiles cyxcloud"))
+                    .contains("/usr/share/man/man1/cyxcloud.1.gz", "completions/cyxcloud");
+            assertThat(host.run("cat /opt/cyxcloud/NOTICE")).contains("Apache Kafka", "MIT");
+
+            String before = host.run(pid);
+            assertThat(host.run("mv %1$s saved; dpkg -i *.deb; mv saved %1$s".formatted(SECRET)))
+                    .contains("not restarted");
+            assertThat(host.run(pid)).isEqualTo(before);
+            var _ = host.run("echo '# edited' >> /etc/default/cyxcloud; dpkg -i *.deb; " + compare);
+            assertThat(host.run(pid)).isNotEqualTo(before);
+
+            var _ = host.run("dpkg --remove cyxcloud; grep edited /etc/default/cyxcloud");
+            assertThat(host.run(pid)).isEqualTo("0\n");
+            var _ = host.run("dpkg --purge cyxcloud; test ! -e /opt/cyxcloud");
+            var _ = host.run("dpkg -i *.deb; systemctl start cyxcloud; " + compare);
+            assertThat(host.run("cat " + SECRET)).contains(secret);
+        }
+    }
+
+    /** The second machine has the tarball, no native code for Netty, and NEON's vector width. */
+    @Test
+    void theGuideInstallsTwoMachines() throws Exception {
+        try (MachineNetwork network = new MachineNetwork();
+                SystemdHost first = host("first", network, debianPackage)) {
             first.boot(4);
-            var _ = first.run(install);
-            String started = first.run(scripts.get(1) + OR_DEGRADED);
+            String started = first.run("dpkg -i *.deb\n" + guide("cyxcloud status") + OR_DEGRADED);
             RootCredentials root =
-                    RootCredentials.read(copyOut(first, "/mnt/d3/cluster/credentials"));
-            assertThat(started).contains(root.secret(), "RS(2,2)");
-            var _ = first.run("sudo -u cyxcloud cyxcloud mb s3://" + BUCKET);
+                    RootCredentials.read(copyOut(first, "/run/cyxcloud/*/cluster/credentials"));
+            assertThat(started).contains("RS(2,2)");
+            var _ = first.run("cyxcloud mb s3://" + BUCKET);
             write(first.url(S3_PORT), root, "installed");
 
             // The unit's sandbox must let the server see and write a disk that is mounted later.
@@ -154,11 +206,14 @@ class DeploymentIT {
             var _ = first.run("chown cyxcloud: /mnt/d4");
             first.await("test -d /mnt/d4/shards");
 
-            try (SystemdHost second = host("second", network)) {
+            try (SystemdHost second = host("second", network, distribution)) {
                 second.boot(4);
-                var _ = second.run(install);
-                String token = first.run(scripts.get(2)).strip();
-                var _ = second.run(scripts.get(3).replace(" TOKEN ", " " + token + " "));
+                var _ = second.run(guide("tar xzf"));
+                var _ = second.run(PORTABLE);
+                String printed = first.run(guide("join-token"));
+                var _ =
+                        second.run(
+                                "{\n%s\n} <<'END'\n%sEND".formatted(guide("JOIN_TOKEN"), printed));
                 verify(second.url(S3_PORT), root, "installed");
 
                 var _ = second.run("systemctl kill --signal KILL cyxcloud");
@@ -173,8 +228,19 @@ class DeploymentIT {
         }
     }
 
-    private static SystemdHost host(String name, MachineNetwork network) throws IOException {
-        return new SystemdHost(directory.resolve(name), image, network, distribution);
+    /** Returns the guide's first script that contains a text. */
+    private static String guide(String text) throws IOException {
+        return SCRIPT.matcher(Files.readString(GUIDE))
+                .results()
+                .map(block -> block.group(1))
+                .filter(script -> script.contains(text))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static SystemdHost host(String name, MachineNetwork network, Path file)
+            throws IOException {
+        return new SystemdHost(directory.resolve(name), image, network, file);
     }
 
     private static Path copyOut(SystemdHost host, String file) throws Exception {

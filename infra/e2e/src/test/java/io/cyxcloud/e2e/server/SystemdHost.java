@@ -9,20 +9,16 @@ import java.util.List;
 
 /**
  * A new Debian machine on which CyxCloud is not installed: a {@link Container} whose first process
- * is systemd. It has this machine's {@code /usr}, read-only. For one thread.
+ * is systemd. It has this machine's packages, through an overlay of {@code /usr}. For one thread.
  */
 final class SystemdHost implements AutoCloseable {
-    /** Like sudo, this drops the environment and keeps the working directory. */
-    private static final String SUDO =
-            "sudo() { setpriv --reuid $2 --regid $2 --init-groups --reset-env \"${@:3}\"; }\n";
-
     /** A machine's mounts are shared, so that services see the later ones. */
     private static final String BOOT =
             "mount --make-rshared / && exec /lib/systemd/systemd --unit=basic.target";
 
     private final Container container;
 
-    /** Prepares a machine that has the distribution's archive in root's home directory. */
+    /** Prepares a machine that has a package or tarball in root's home directory. */
     SystemdHost(Path directory, ContainerImage image, MachineNetwork network, Path distribution)
             throws IOException {
         container = new Container(directory, image, network);
@@ -34,12 +30,21 @@ final class SystemdHost implements AutoCloseable {
                 """
                 cd $0
                 rm -r opt/cyxcloud var/lib/cyxcloud etc/cyxcloud
-                mkdir -p etc/systemd/system etc/default ../local/bin
+                mkdir -p etc/systemd/system etc/default ../local/bin ../upper ../work
+                rm -rf var/lib/dpkg var/log
+                mkdir -p etc/apt/apt.conf.d var/log/apt var/cache/apt var/lib/apt var/lib/dpkg/updates
+                cp --parents /var/lib/dpkg/status /var/lib/dpkg/info/format /var/lib/dpkg/info/*.list .
                 install -d -m 700 root
                 : > etc/machine-id
                 """,
                 root);
-        container.bind(Path.of("/usr"), "/usr", "ro");
+        container.mount(
+                "overlay",
+                "overlay",
+                "/usr",
+                "lowerdir=/usr",
+                "upperdir=" + directory.resolve("upper"),
+                "workdir=" + directory.resolve("work"));
         container.bind(directory.resolve("local"), "/usr/local", "rw");
         container.bind(distribution, "/root/" + distribution.getFileName(), "ro");
         container.mount("tmpfs", "tmpfs", "/run", "mode=755", "noexec");
@@ -52,6 +57,8 @@ final class SystemdHost implements AutoCloseable {
     void boot(int diskCount) throws IOException, InterruptedException {
         container.start();
         container.awaitSuccess(List.of("systemctl", "is-active", "basic.target"));
+        // In Debian's container images, this file keeps packages from restarting services.
+        var _ = run("rm -f /usr/sbin/policy-rc.d");
         for (int number = 1; number <= diskCount; number++) {
             mountEmptyDisk("/mnt/d" + number);
         }
@@ -71,7 +78,7 @@ final class SystemdHost implements AutoCloseable {
 
     /** Runs a script as root, which must succeed, and returns its output. */
     String run(String script) throws IOException, InterruptedException {
-        return container.exec("bash", "-ec", SUDO + "cd /root\n" + script);
+        return container.exec("bash", "-ec", "cd /root\n" + script);
     }
 
     /** Repeats a script until it succeeds. */

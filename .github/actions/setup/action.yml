@@ -1,0 +1,9 @@
+name: Set up
+description: Installs JDK 25 and micromamba
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v5
+      with: {distribution: temurin, java-version: 25}
+    - uses: mamba-org/setup-micromamba@v2
+      with: {init-shell: none}
