@@ -35,7 +35,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup
-      - run: .github/in-debian sh -c 'apt-get -qq install -y mmdebstrap && infra/dist/deploy/release'
+      - run: .github/in-debian infra/dist/deploy/release
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}
