@@ -21,6 +21,10 @@ public final class Json {
                     .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+    /** Ignores the fields that a later version has added, so that it can be rolled back. */
+    public static final ObjectReader STORED =
+            MAPPER.reader().without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
     private Json() {}
 
     /** Returns a value as compact JSON. */
@@ -31,7 +35,7 @@ public final class Json {
     /** Reverses {@link #text}. Throws {@link UncheckedIOException} if the text has another form. */
     public static <T> T parse(String text, Class<T> type) {
         try {
-            return MAPPER.readValue(text, type);
+            return STORED.readValue(text, type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -77,6 +77,11 @@ final class KeyLine {
         boolean locked =
                 fields[0].equals(LOCKED_FORMAT) && fields.length == 6 && fields[2].equals(ARGON);
         if (!unlocked && !locked) {
+            if (fields[0].matches("cyx-kek-([3-9]|\\d{2,9})")) {
+                throw failure(
+                        "%s has format %s, which needs a newer version of CyxCloud"
+                                .formatted(file, fields[0]));
+            }
             throw damaged(file);
         }
         if (locked && passphrase == null) {

@@ -106,6 +106,7 @@ public final class StoreCommand implements Callable<Integer> {
         if (file != null && name == null) {
             throw new ParameterException(spec.commandLine(), "--to needs SHARD");
         }
+        Disk.requireReadable(directory);
         PrintWriter out = spec.commandLine().getOut();
         try (OfflineDiskInspector store =
                 new OfflineDiskInspector(Disk.in(directory).map(Disk::shards).orElse(directory))) {

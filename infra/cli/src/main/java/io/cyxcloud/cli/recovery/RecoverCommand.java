@@ -158,6 +158,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        directories.forEach(Disk::requireReadable);
         boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
         if ((!lost.isEmpty() || isDamaged) && !isOfServers) {
             throw new OperatorException(

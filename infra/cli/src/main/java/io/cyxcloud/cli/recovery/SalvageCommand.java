@@ -117,6 +117,7 @@ public final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
+        directories.forEach(Disk::requireReadable);
         List<Path> disks = OfflineDisks.findDisks(directories, err::println);
         try (Salvage salvage =
                 new Salvage(disks, keys(keyFile(disks)), customerKeys(), err::println)) {

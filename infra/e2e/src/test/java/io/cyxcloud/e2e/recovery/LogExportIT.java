@@ -26,6 +26,7 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -148,7 +149,7 @@ class LogExportIT {
                     new LogBackup(disks, id)
                             .add(
                                     new CheckpointManifest(
-                                            StepManifest.FORMAT,
+                                            DataFormat.LOG.version(),
                                             1,
                                             1,
                                             0,

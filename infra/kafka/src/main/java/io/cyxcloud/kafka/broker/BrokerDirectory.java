@@ -156,7 +156,7 @@ public record BrokerDirectory(Path path) {
      * Checks the data format and undoes the effects of a crash. Returns whether it is formatted.
      */
     boolean recover() throws IOException {
-        DataFormat.BROKER.require(path);
+        DataFormat.LOG.require(path);
         DirectoryTree.delete(path.resolve(FORMAT_STAGING));
         JournalFile.replay(path);
         boolean formatted = Files.exists(path.resolve(FORMATTED));
@@ -239,7 +239,7 @@ public record BrokerDirectory(Path path) {
             throw new IllegalStateException(path + " is already formatted");
         }
         DirectoryTree.delete(path);
-        DataFormat.BROKER.require(path);
+        DataFormat.LOG.require(path);
     }
 
     private Formatter formatter(String clusterId, int id) {

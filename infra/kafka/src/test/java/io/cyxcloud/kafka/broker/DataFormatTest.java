@@ -3,8 +3,6 @@ package io.cyxcloud.kafka.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.placement.server.PlacementService;
-import io.cyxcloud.repair.RepairService;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
@@ -18,38 +16,30 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DataFormatTest {
     private static final Map<DataFormat, String> DATA =
-            Map.of(
-                    DataFormat.BROKER,
-                    "meta.properties",
-                    DataFormat.DISK,
-                    "segments",
-                    DataFormat.METADATA,
-                    PlacementService.APPLICATION_ID,
-                    DataFormat.REPAIR,
-                    RepairService.APPLICATION_ID);
+            Map.of(DataFormat.LOG, "meta.properties", DataFormat.SHARDS, "segments");
 
     @TempDir private Path root;
 
     @Test
     void marksANewDirectoryAndAcceptsItOnceItHasData() throws IOException {
         Files.createDirectory(root.resolve("lost+found"));
-        for (DataFormat kind : DataFormat.values()) {
+        for (DataFormat kind : DATA.keySet()) {
             kind.require(root);
             Files.writeString(root.resolve(DATA.get(kind)), "data");
             kind.require(root);
         }
-        assertThat(root.resolve("disk-format-" + DataFormat.VERSION)).isEmptyFile();
+        assertThat(root.resolve("disk-format-" + DataFormat.SHARDS.version())).isEmptyFile();
     }
 
     @Test
     void rejectsUnmarkedDataAndLeavesItUnchanged() throws IOException {
-        for (DataFormat kind : DataFormat.values()) {
+        for (DataFormat kind : DATA.keySet()) {
             Path directory = Files.createDirectory(root.resolve(kind.name()));
             Path data = Files.writeString(directory.resolve(DATA.get(kind)), "data");
             assertThatThrownBy(() -> kind.require(directory))
                     .isInstanceOf(OperatorException.class)
                     .hasMessageContainingAll(
-                            directory + " has data format 1", "run the version that wrote");
+                            directory + " has data but no format marker", kind.fileName());
             assertThat(directory.toFile().list()).containsExactly(DATA.get(kind));
             assertThat(data).hasContent("data");
         }
@@ -58,8 +48,11 @@ class DataFormatTest {
     @Test
     void rejectsANewerFormat() throws IOException {
         Files.createFile(root.resolve("disk-format-999"));
-        assertThatThrownBy(() -> DataFormat.DISK.require(root))
-                .hasMessageContaining("has data format 999");
+        assertThatThrownBy(() -> DataFormat.SHARDS.require(root))
+                .hasMessageContaining("has shard format 999 from a newer version");
+        Files.createDirectory(root.resolve("segments"));
+        assertThatThrownBy(() -> DataFormat.SHARDS.restore(root)).hasMessageContaining("999");
+        assertThat(root.toFile().list()).containsOnly("disk-format-999", "segments");
     }
 
     @Test
@@ -68,7 +61,7 @@ class DataFormatTest {
         Files.createFile(log.resolve("meta.properties"));
         var config = new ConfigLoader().flags(List.of("machine.dataDir=" + root)).load();
         assertThatThrownBy(() -> BrokerServer.start(config, _ -> {}))
-                .hasMessageContaining("has data format 1");
+                .hasMessageContaining("no format marker");
         assertThat(log.toFile().list()).containsExactly("meta.properties");
     }
 }

@@ -25,10 +25,10 @@ public final class CheckedJson {
 
     /** Throws {@link IOException} if the text is malformed or damaged. */
     static <T> T decode(String text, Class<T> type) throws IOException {
-        return Json.MAPPER.treeToValue(verify(text), type);
+        return Json.STORED.treeToValue(verify(text), type);
     }
 
-    private static ObjectNode verify(String text) throws IOException {
+    static ObjectNode verify(String text) throws IOException {
         if (!(Json.MAPPER.readTree(text) instanceof ObjectNode fields)) {
             throw new IOException("expected a JSON object");
         }

@@ -2,12 +2,16 @@ package io.cyxcloud.machine.disk;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.shardstore.reconcile.DamageCheck;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A formatted disk at its current path. The roles' directories include the disk's name, so that a
@@ -32,6 +36,32 @@ public record Disk(Path root, DiskLabel label) {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Checks the formats of a disk, or of a role's directory, without writing.
+     *
+     * @throws OperatorException if this version cannot read a part of it
+     */
+    public static void requireReadable(Path directory) {
+        Optional<String> problem = formatProblem(directory);
+        if (problem.isPresent()) {
+            throw DiskChecks.reject(directory + " " + problem.get());
+        }
+    }
+
+    /** Needs no intact label, and assumes nothing about the other fields of a newer one. */
+    static Optional<String> formatProblem(Path directory) {
+        Stream<Path> ofRoles =
+                Stream.of(SHARDS, LOG)
+                        .flatMap(role ->
+                                Stream.ofNullable(directory.resolve(role).toFile().listFiles()))
+                        .flatMap(Stream::of)
+                        .map(File::toPath);
+        return Stream.concat(Stream.of(directory), ofRoles)
+                .flatMap(marked -> DataFormat.problemIn(marked).stream())
+                .findFirst()
+                .or(() -> DiskLabel.formatIn(directory).flatMap(DataFormat.LAYOUT::problem));
     }
 
     public int number() {

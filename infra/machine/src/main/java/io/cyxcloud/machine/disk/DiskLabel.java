@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * The content of {@code disk.json}. It is written as the last step of formatting. The name of an
  * empty directory repeats it, so that no damage to files makes a disk anonymous.
  *
- * @param format the data format version
+ * @param format the version of the disk's layout
  * @param number the disk's number on its machine
  */
 public record DiskLabel(int format, MachineIdentity machine, int number, UUID id) {
@@ -58,6 +58,18 @@ public record DiskLabel(int format, MachineIdentity machine, int number, UUID id
         }
     }
 
+    /** Returns the format of a label of any version; empty if it is missing or damaged. */
+    static Optional<Integer> formatIn(Path directory) {
+        try {
+            return Optional.of(
+                    CheckedJson.read(
+                            directory.resolve(FILE_NAME),
+                            fields -> fields.required("format").asInt()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Maps the field {@code machine} of a label or a {@link ServerInfo}. */
     static MachineIdentity machineIn(JsonNode fields) {
         JsonNode machine = fields.required("machine");
@@ -86,10 +98,12 @@ public record DiskLabel(int format, MachineIdentity machine, int number, UUID id
                 new DiskLabel(number.applyAsInt(1), machine, number.applyAsInt(5), id.apply(6)));
     }
 
-    /** Returns whether a directory's file has exactly this label. */
+    /** Returns whether a directory's file has this label, possibly with added fields. */
     boolean isIntactIn(Path directory) {
         try {
-            return Files.readString(directory.resolve(FILE_NAME)).equals(CheckedJson.encode(this));
+            String text = Files.readString(directory.resolve(FILE_NAME));
+            return text.equals(CheckedJson.encode(CheckedJson.verify(text)))
+                    && equals(CheckedJson.decode(text, DiskLabel.class));
         } catch (IOException e) {
             return false;
         }

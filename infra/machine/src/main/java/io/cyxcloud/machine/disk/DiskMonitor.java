@@ -415,7 +415,7 @@ final class DiskMonitor {
                         .findFirst()
                         .orElseThrow()
                         .number();
-        DiskLabel label = new DiskLabel(DataFormat.VERSION, roster.identity(), number, id);
+        DiskLabel label = new DiskLabel(DataFormat.LAYOUT.version(), roster.identity(), number, id);
         copyFilesTo(new Disk(bay.path(), label));
         bay.label(label);
         LOG.info("formatted {} as disk {}", bay.path(), label.name());

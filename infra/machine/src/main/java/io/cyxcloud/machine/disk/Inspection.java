@@ -40,12 +40,17 @@ sealed interface Inspection {
         try {
             Mount mount = Mount.of(directory);
             List<String> entries = entries(directory);
+            Optional<String> problem = Disk.formatProblem(directory);
+            if (problem.isPresent()) {
+                return new Foreign(problem.get());
+            }
             Optional<DiskLabel> spare = DiskLabel.ofSpare(entries);
             if (spare.isPresent()) {
-                return labelled(Disk.in(directory).map(Disk::label).orElse(spare.get()), mount);
+                return new Formatted(
+                        Disk.in(directory).map(Disk::label).orElse(spare.get()), mount);
             }
             return entries.contains(DiskLabel.FILE_NAME)
-                    ? labelled(DiskLabel.read(directory), mount)
+                    ? new Formatted(DiskLabel.read(directory), mount)
                     : unlabelled(directory, entries, mount);
         } catch (NotDirectoryException e) {
             return new Unreadable("is not a directory");
@@ -65,15 +70,6 @@ sealed interface Inspection {
                     failure.getReason();
             default -> String.valueOf(e.getMessage()).lines().findFirst().orElse("I/O error");
         };
-    }
-
-    private static Inspection labelled(DiskLabel label, Mount mount) {
-        return label.format() == DataFormat.VERSION
-                ? new Formatted(label, mount)
-                : new Foreign(
-                        ("has data format %d, but this version of CyxCloud reads only format %d."
-                                        + " Run the version that wrote it")
-                                .formatted(label.format(), DataFormat.VERSION));
     }
 
     private static Inspection unlabelled(Path directory, List<String> entries, Mount mount)
@@ -117,7 +113,7 @@ sealed interface Inspection {
     private static boolean hasMarkedData(Path directory) throws IOException {
         Path shards = directory.resolve(Disk.SHARDS);
         return entries(shards).stream()
-                .map(disk -> shards.resolve(disk).resolve(DataFormat.DISK.fileName()))
+                .map(disk -> shards.resolve(disk).resolve(DataFormat.SHARDS.fileName()))
                 .anyMatch(Files::exists);
     }
 

@@ -93,7 +93,7 @@ final class ReplicaCheck {
             return mustRejoin("meta.properties is damaged");
         }
         directory.requireSpace();
-        DataFormat.BROKER.restore(disk.log());
+        DataFormat.LOG.restore(disk.log());
         long firstNs = System.nanoTime();
         while (true) {
             long recorded = LogStamps.recorded(roster.get(), disk);

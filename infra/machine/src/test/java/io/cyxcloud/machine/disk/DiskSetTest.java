@@ -174,6 +174,27 @@ class DiskSetTest {
     }
 
     @Test
+    void aNewerLabelIsNotReplacedByItsSpareCopy() throws IOException {
+        start("a", "b");
+        closeAll();
+        Files.writeString(root.resolve("b/disk.json"), CheckedJson.encode(Map.of("format", 999)));
+        assertRejected("has layout format 999 from a newer version", "new", "a", "b");
+    }
+
+    @Test
+    void fieldsOfALaterVersionAreNotDamage() throws IOException {
+        Disk disk = start("a").disks.healthy().getFirst();
+        closeAll();
+        for (Path file : List.of(root.resolve("a/disk.json"), disk.rosterFile())) {
+            Files.writeString(
+                    file,
+                    CheckedJson.encode(CheckedJson.verify(Files.readString(file)).put("added", 1)));
+        }
+        assertThat(start("a").disks.healthy()).containsExactly(disk);
+        assertThat(root.resolve("a/disk.json")).content().contains("added");
+    }
+
+    @Test
     void aFileAtThePathOfADiskFailsOnlyThatDisk() throws IOException {
         start("a", "b");
         closeAll();
@@ -318,12 +339,12 @@ class DiskSetTest {
     void aDiskThatLostBothLabelsIsNotFormatted() throws Exception {
         Started machine = start("a", "b");
         Disk disk = machine.disks.healthy().getFirst();
-        DataFormat.DISK.require(disk.shards());
+        DataFormat.SHARDS.require(disk.shards());
         Files.delete(disk.root().resolve(DiskLabel.FILE_NAME));
         deleteSpareLabel("a");
         machine.rounds(4);
         assertThat(machine.states()).containsExactly("d1 FAILED", "d2 ACTIVE");
-        assertThat(disk.shards().resolve(DataFormat.DISK.fileName())).exists();
+        assertThat(disk.shards().resolve(DataFormat.SHARDS.fileName())).exists();
     }
 
     private void deleteSpareLabel(String name) throws IOException {

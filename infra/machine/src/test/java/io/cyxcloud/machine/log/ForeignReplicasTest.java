@@ -29,7 +29,10 @@ class ForeignReplicasTest {
     private final Disk disk;
 
     ForeignReplicasTest(@TempDir Path root) throws IOException {
-        disk = new Disk(root, new DiskLabel(DataFormat.VERSION, MACHINE, 1, new UUID(1, 1)));
+        disk =
+                new Disk(
+                        root,
+                        new DiskLabel(DataFormat.LAYOUT.version(), MACHINE, 1, new UUID(1, 1)));
         Files.createDirectories(disk.log());
         Files.writeString(disk.log().resolve("meta.properties"), "node.id=1\ncluster.id=old\n");
     }

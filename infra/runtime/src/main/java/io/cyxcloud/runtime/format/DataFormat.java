@@ -8,99 +8,147 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The kinds of data directory, and the check that keeps this software from misreading or deleting
- * data in another format. Blocking and thread-safe.
+ * The separately versioned kinds of data that cannot be rebuilt, and the checks that keep this
+ * software from misreading or deleting another version. Blocking and thread-safe.
  *
- * <p>A directory's format is recorded in the name of an empty file, such as {@code disk-format-14},
- * so that there is no content to tear or corrupt. Format 1 had no such file.
+ * <p>A directory's version is in the name of an empty entry, such as {@code disk-format-15}, so
+ * damage to content cannot pass for a newer version. The names must never change.
+ * docs/internals/formats.md says when to raise a version.
  */
 public enum DataFormat {
-    BROKER("meta.properties"),
-    DISK("segments"),
-    METADATA("cyx-placement"),
-    REPAIR("cyx-repair");
+    /** A server's disk: its directories, and the machine's files. Its label is the marker. */
+    LAYOUT("layout", 15, "label_", "disk.json"),
+    SHARDS("shard", 15, "disk-format-", "segments"),
+    /** A replica of the log, and also its checkpoints, steps, exports and archive. */
+    LOG("log", 15, "broker-format-", "meta.properties");
 
-    /** Raise this when stored data changes in a way that schema resolution cannot bridge. */
-    public static final int VERSION = 14;
+    /** The version of every kind in the first release. All later ones must stay readable. */
+    private static final int OLDEST = 15;
+
+    private final String noun;
+    private final int version;
+    private final String prefix;
+    private final Pattern marker;
 
     /** An entry that every used directory of this kind has. */
     private final String dataEntry;
 
-    DataFormat(String dataEntry) {
+    DataFormat(String noun, int version, String prefix, String dataEntry) {
+        this.noun = noun;
+        this.version = version;
+        this.prefix = prefix;
+        this.marker = Pattern.compile(prefix + "(\\d{1,9})(_.*)?");
         this.dataEntry = dataEntry;
     }
 
+    /** Returns the version of new data. */
+    public int version() {
+        return version;
+    }
+
+    /** Returns why a version cannot be read, as words that follow the data's location. */
+    public Optional<String> problem(int found) {
+        if (found > version) {
+            return Optional.of(
+                    "has %s format %d from a newer version of CyxCloud; this one reads up to format %d. Run the version that wrote it, or a later one"
+                            .formatted(noun, found, version));
+        }
+        return found >= OLDEST
+                ? Optional.empty()
+                : Optional.of(
+                        "has data format %d from a development build, which no release reads. To keep the objects, run the version that wrote it, and copy them to a new cluster with 'cyxcloud migrate'"
+                                .formatted(found));
+    }
+
+    private static Optional<String> problemOf(String entry) {
+        return Stream.of(values())
+                .flatMap(kind -> kind.versionOf(entry).flatMap(kind::problem).stream())
+                .findFirst();
+    }
+
     /**
-     * Checks the format of a directory. Creates and marks the directory if it has no data yet.
+     * Returns the {@link #problem} that a directory's markers show. One that cannot be listed has
+     * none: its user gets the I/O error.
+     */
+    public static Optional<String> problemIn(Path directory) {
+        return Stream.ofNullable(directory.toFile().list())
+                .flatMap(Stream::of)
+                .flatMap(entry -> problemOf(entry).stream())
+                .findFirst();
+    }
+
+    /** Throws {@link OperatorException} if there is a {@link #problemIn} a directory. */
+    public static void requireReadable(Path directory) {
+        reject(directory, problemIn(directory));
+    }
+
+    /**
+     * Checks a directory of shards or of the log. Creates and marks it if it has no data yet.
      *
-     * @throws OperatorException if it has another format; the directory is then unchanged
+     * @throws OperatorException if its format is unknown; the directory is then unchanged
      */
     public void require(Path directory) throws IOException {
         DurableFiles.createDirectories(directory);
-        String prefix = prefix();
-        List<String> versions;
-        try (Stream<Path> entries = Files.list(directory)) {
-            versions =
-                    entries.map(entry -> String.valueOf(entry.getFileName()))
-                            .filter(entry -> entry.matches(prefix + "\\d+"))
-                            .map(entry -> entry.substring(prefix.length()))
-                            .toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        if (checkMarkers(directory)) {
+            return;
         }
-        for (String version : versions) {
-            if (!version.equals(String.valueOf(VERSION))) {
-                throw mismatch(directory, version);
-            }
+        if (Files.exists(directory.resolve(dataEntry))) {
+            throw new OperatorException(
+                    "%s has data but no format marker. If this version of CyxCloud wrote it, create the empty file %s there. No data was changed"
+                            .formatted(directory, fileName()));
         }
-        if (versions.isEmpty()) {
-            if (Files.exists(directory.resolve(dataEntry))) {
-                throw mismatch(directory, "1");
-            }
-            try {
-                Files.createFile(directory.resolve(fileName()));
-            } catch (FileAlreadyExistsException _) {
-                // Another process was faster. The role's directory lock admits only one of them.
-            }
-            DurableFiles.sync(directory);
+        try {
+            Files.createFile(directory.resolve(fileName()));
+        } catch (FileAlreadyExistsException _) {
+            // Another process was faster. The role's directory lock admits only one of them.
         }
+        DurableFiles.sync(directory);
     }
 
-    /** Restores the lost marker of a directory that is known to have the current format. */
+    /**
+     * Restores the lost marker of a directory for which a disk's label vouches.
+     *
+     * @throws OperatorException if it has the marker of an unknown format
+     */
     public void restore(Path directory) throws IOException {
-        if (Files.exists(directory.resolve(dataEntry))
-                && Files.notExists(directory.resolve(fileName()))) {
+        if (Files.exists(directory.resolve(dataEntry)) && !checkMarkers(directory)) {
             DurableFiles.replace(directory.resolve(fileName()), "");
         }
     }
 
     /** Returns the name of the file that marks a directory as having the current format. */
     public String fileName() {
-        return prefix() + VERSION;
+        return prefix + version;
     }
 
-    private String prefix() {
-        return name().toLowerCase(Locale.ROOT) + "-format-";
+    /** Returns whether the directory has a marker of this kind. */
+    private boolean checkMarkers(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            List<Integer> versions =
+                    entries.flatMap(entry ->
+                                    versionOf(String.valueOf(entry.getFileName())).stream())
+                            .toList();
+            versions.forEach(found -> reject(directory, problem(found)));
+            return !versions.isEmpty();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
-    private OperatorException mismatch(Path directory, String found) {
-        return new OperatorException(
-                "%s has data format %s, but this version of CyxCloud reads only format %d. No data was changed. %s"
-                        .formatted(directory, found, VERSION, advice()));
+    private Optional<Integer> versionOf(String entry) {
+        Matcher name = marker.matcher(entry);
+        return name.matches() ? Optional.of(Integer.valueOf(name.group(1))) : Optional.empty();
     }
 
-    private String advice() {
-        return switch (this) {
-            case METADATA, REPAIR ->
-                    "If the log has the current format, move the directory away: the state is"
-                            + " rebuilt from the log. Otherwise run the version that wrote it.";
-            case BROKER, DISK ->
-                    "Use an empty directory. To keep the objects, run the version that wrote them,"
-                            + " and copy them to a new cluster with an S3 client.";
-        };
+    private static void reject(Path directory, Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw new OperatorException(directory + " " + problem.get() + ". No data was changed");
+        }
     }
 }

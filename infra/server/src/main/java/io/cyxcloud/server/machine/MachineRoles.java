@@ -25,7 +25,6 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.server.roles.DiskRole;
@@ -393,7 +392,6 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         RoleKeeper.Wanted plain = wanted(kind, key, config);
         Callable<AutoCloseable> start =
                 () -> {
-                    DataFormat.valueOf(kind.name()).restore(disk.state().resolve(kind.command()));
                     CloseableStack role = (CloseableStack) plain.start().call();
                     return () -> {
                         if (disks.isStalled(disk) || probes.isExcluded() || stopsAlone()) {

@@ -48,9 +48,9 @@ public final class DiskRole {
             CyxConfig config, ProcessContext context, Path directory, int diskCount)
             throws Exception {
         String id = config.disk().id();
-        DataFormat.DISK.restore(directory);
+        DataFormat.SHARDS.restore(directory);
         NodeIdentity.repair(directory, new DiskId(id));
-        DataFormat.DISK.require(directory);
+        DataFormat.SHARDS.require(directory);
         return new StartAttempts(
                         id, () -> start(config, context, List.of(directory), diskCount, true))
                 .run(context.startup());
@@ -64,7 +64,8 @@ public final class DiskRole {
                     "disk.id: names such as m1 and m1-d1 are reserved for servers");
         }
         List<Path> directories = config.diskDirs();
-        WorkingDirectories.forEach(directories, "check the format of", DataFormat.DISK::require);
+        directories.forEach(DataFormat::requireReadable);
+        WorkingDirectories.forEach(directories, "check the format of", DataFormat.SHARDS::require);
         CloseableStack parts = new CloseableStack();
         try {
             parts.add(LogGuard.admit(context, directories));

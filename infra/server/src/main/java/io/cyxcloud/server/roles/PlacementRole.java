@@ -14,6 +14,7 @@ import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.backup.purge.PurgeTask;
 import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -31,7 +32,6 @@ import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.server.metrics.CheckpointMeters;
@@ -129,7 +129,7 @@ final class PlacementRole {
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        DataFormat.METADATA.require(config.machine().metadataDir());
+        DurableFiles.createDirectories(config.machine().metadataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(
                         config.machine().roleAddress(),

@@ -1,5 +1,6 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
@@ -17,7 +18,6 @@ import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.NetSection;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.wiring.InterruptedWrites;
 import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.server.metrics.RepairMeters;
@@ -57,7 +57,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        DataFormat.REPAIR.require(config.machine().repairDir());
+        DurableFiles.createDirectories(config.machine().repairDir());
         CloseableStack parts = new CloseableStack();
         try {
             ShardClient disks = parts.add(NetSection.client(config, context));

@@ -9,6 +9,7 @@ import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.kafka.recovery.PartitionRemains;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -64,7 +65,7 @@ final class EmptyBackup {
                     && hasAllPartitions(starts)) {
                 var step =
                         new StepManifest(
-                                StepManifest.FORMAT,
+                                DataFormat.LOG.version(),
                                 1,
                                 "",
                                 0,

@@ -41,6 +41,7 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
@@ -173,7 +174,7 @@ class LoggedObjectsTest {
         var _ =
                 backup.add(
                         new CheckpointManifest(
-                                StepManifest.FORMAT,
+                                DataFormat.LOG.version(),
                                 2,
                                 1,
                                 0,

@@ -24,6 +24,7 @@ import io.cyxcloud.placement.store.StoreKeys;
 import io.cyxcloud.repair.RepairService;
 import io.cyxcloud.repair.streams.RepairTopology;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -87,7 +88,7 @@ final class CheckpointFiles implements AutoCloseable {
         Map<String, Map<String, List<Long>>> groups = new HashMap<>();
         cuts.groups().forEach((group, offsets) -> groups.put(group, Offsets.byTopic(offsets)));
         return new CheckpointManifest(
-                StepManifest.FORMAT,
+                DataFormat.LOG.version(),
                 step.number(),
                 cuts.createdMs(),
                 parent == null ? 0 : parent.number(),

@@ -19,6 +19,7 @@ import io.cyxcloud.ingest.api.ChunkTarget;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
@@ -109,7 +110,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     /**
      * Finds the disk directories at any depth. Unreadable directories are reported.
      *
-     * @throws OperatorException if there is none
+     * @throws OperatorException if there is none, or one has an unknown format
      */
     public static List<Path> findDisks(List<Path> directories, Consumer<String> progress)
             throws IOException {
@@ -141,6 +142,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                         if (!seen.add(path.toRealPath())) {
                             return FileVisitResult.SKIP_SUBTREE; // reached through a second link
                         }
+                        DataFormat.requireReadable(path);
                         if (Files.isDirectory(path.resolve("segments"))) {
                             disks.add(path);
                         }

@@ -6,7 +6,6 @@ import io.cyxcloud.backup.format.RowCursor.Change;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
-import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
@@ -15,6 +14,7 @@ import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -121,7 +121,7 @@ public final class LogBackup {
     /**
      * Reads a checkpoint's manifest.
      *
-     * @throws OperatorException if it is missing, damaged, or in another format
+     * @throws OperatorException if it is missing or damaged
      */
     public CheckpointManifest checkpoint(String name) throws IOException {
         return document(name, CheckpointManifest.class);
@@ -145,7 +145,7 @@ public final class LogBackup {
                 ManifestChain.requireFormat(files, json.path("format").asInt());
             }
             if (!json.has("parts")) {
-                return Json.MAPPER.treeToValue(json, type);
+                return Json.STORED.treeToValue(json, type);
             }
             var whole = new ByteArrayOutputStream();
             for (JsonNode part : json.path("parts")) {
@@ -164,7 +164,7 @@ public final class LogBackup {
 
     /** Stores a checkpoint's manifest after its data files, and returns its name. */
     public String add(CheckpointManifest manifest) throws IOException {
-        if (manifest.format() != StepManifest.FORMAT) {
+        if (DataFormat.LOG.problem(manifest.format()).isPresent()) {
             throw new IllegalArgumentException("format " + manifest.format());
         }
         return store(CHECKPOINTS, manifest.number(), manifest);
@@ -351,12 +351,12 @@ public final class LogBackup {
             parts.add(name("data/", number, part, PART));
             create(parts.getLast(), part);
         }
-        return store(directory, number, Map.of("format", StepManifest.FORMAT, "parts", parts));
+        return store(directory, number, Map.of("format", DataFormat.LOG.version(), "parts", parts));
     }
 
     private static <T> T parse(byte[] content, Class<T> type) throws IOException {
         try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
-            return Json.MAPPER.readValue(text, type);
+            return Json.STORED.readValue(text, type);
         }
     }
 

@@ -11,6 +11,7 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -254,7 +255,7 @@ public final class LogExport implements AutoCloseable {
         String digest = ManifestChain.digest(file);
         StepManifest manifest =
                 new StepManifest(
-                        StepManifest.FORMAT,
+                        DataFormat.LOG.version(),
                         nextNumber,
                         before == null ? "" : before.digest(),
                         nowMs,

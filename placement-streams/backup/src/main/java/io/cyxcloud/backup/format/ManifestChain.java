@@ -1,7 +1,6 @@
 package io.cyxcloud.backup.format;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.codec.AvroCodec;
@@ -9,6 +8,7 @@ import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.shardstore.hash.Blake3;
 import java.io.IOException;
 import java.util.Arrays;
@@ -60,7 +60,7 @@ public final class ManifestChain {
     /**
      * Reads a step's manifest.
      *
-     * @throws OperatorException if it is missing, damaged, or in an unsupported format
+     * @throws OperatorException if it is missing or damaged
      */
     public Link read(long number) throws IOException {
         String name = StepManifest.manifestName(number);
@@ -73,11 +73,7 @@ public final class ManifestChain {
                 throw new OperatorException(name + " is damaged: it has no format version");
             }
             requireFormat(archive, json.path("format").asInt());
-            StepManifest manifest =
-                    Json.MAPPER
-                            .reader()
-                            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                            .treeToValue(json, StepManifest.class);
+            StepManifest manifest = Json.STORED.treeToValue(json, StepManifest.class);
             if (manifest.number() != number) {
                 throw new OperatorException(
                         name + " is damaged: it describes step " + manifest.number());
@@ -125,11 +121,11 @@ public final class ManifestChain {
         return new Link(manifest, digest(content));
     }
 
-    static void requireFormat(BackupStore archive, int format) {
-        if (format != StepManifest.FORMAT) {
-            throw new OperatorException(
-                    "%s has export format %d, but this version of CyxCloud reads only format %d. No data was changed. Recover it with the version that wrote it, and write new exports to an empty location."
-                            .formatted(archive, format, StepManifest.FORMAT));
+    /** Callers take an {@link OperatorException} for damage, and would skip or replace the file. */
+    static void requireFormat(BackupStore archive, int format) throws IOException {
+        Optional<String> problem = DataFormat.LOG.problem(format);
+        if (problem.isPresent()) {
+            throw new IOException(archive + " " + problem.get());
         }
     }
 

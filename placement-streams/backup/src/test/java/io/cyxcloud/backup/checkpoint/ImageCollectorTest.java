@@ -8,13 +8,13 @@ import io.cyxcloud.backup.checkpoint.ImageBatch.Written;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
-import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.checkpoint.CheckpointEvent;
 import io.cyxcloud.events.checkpoint.CheckpointEvent.CheckpointStatus;
 import io.cyxcloud.events.checkpoint.ImageCut;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.placement.runtime.AggregateKind;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,7 +167,7 @@ class ImageCollectorTest {
         }
         var manifest =
                 new CheckpointManifest(
-                        StepManifest.FORMAT,
+                        DataFormat.LOG.version(),
                         number,
                         0,
                         number - 1,

@@ -10,11 +10,11 @@ import io.cyxcloud.backup.format.RowCursor.Change;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
 import io.cyxcloud.backup.format.core.LogId;
-import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -352,7 +352,7 @@ class ImageWriterTest {
 
     private CheckpointManifest manifest(long step, long parent) {
         return new CheckpointManifest(
-                StepManifest.FORMAT,
+                DataFormat.LOG.version(),
                 step,
                 step,
                 parent,

@@ -86,8 +86,15 @@ class ManifestChainTest {
         Files.writeString(
                 manifest, "{\"format\": 1, \"number\": 1, \"whole\": true, \"ends\": {}}");
         assertThatThrownBy(chain::last)
-                .isInstanceOf(OperatorException.class)
-                .hasMessageContainingAll("has export format 1", "the version that wrote it");
+                .hasMessageContainingAll("has data format 1", "the version that wrote it");
+    }
+
+    @Test
+    void aRestoreDoesNotTakeANewerStepForDamage() throws IOException {
+        add(1, true);
+        Files.writeString(steps.resolve(StepManifest.manifestName(2)), "{\"format\": 999}");
+        assertThatThrownBy(() -> RestorePlanner.plan(backup, _ -> {}))
+                .hasMessageContaining("has log format 999 from a newer version");
     }
 
     @Test

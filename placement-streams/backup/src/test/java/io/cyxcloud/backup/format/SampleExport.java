@@ -9,6 +9,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
+import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ public final class SampleExport {
         Link before = number == 1 ? null : chain.read(number - 1);
         StepManifest manifest =
                 new StepManifest(
-                        StepManifest.FORMAT,
+                        DataFormat.LOG.version(),
                         number,
                         before == null ? "" : before.digest(),
                         number,
@@ -75,7 +76,7 @@ public final class SampleExport {
         BackupFile rows = backup.add(step, file(LogBackup.ROWS, objectRows), objectRows.size());
         CheckpointManifest manifest =
                 new CheckpointManifest(
-                        StepManifest.FORMAT,
+                        DataFormat.LOG.version(),
                         step,
                         step,
                         backup.lastCheckpointNumber(),

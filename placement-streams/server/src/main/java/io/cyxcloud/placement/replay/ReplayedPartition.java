@@ -1,15 +1,18 @@
 package io.cyxcloud.placement.replay;
 
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.api.query.PartitionDigest;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.runtime.FoldLimits;
 import io.cyxcloud.placement.runtime.FoldProcessor;
+import io.cyxcloud.placement.runtime.OpenPartition;
 import io.cyxcloud.placement.runtime.PartitionDigester;
 import io.cyxcloud.placement.runtime.SinkKey;
 import io.cyxcloud.placement.store.StandaloneRocksStore;
 import io.cyxcloud.placement.topology.PlacementTopology;
 import io.cyxcloud.placement.topology.ServedPartitions;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -29,6 +32,7 @@ public final class ReplayedPartition implements AutoCloseable {
     private final StandaloneRocksStore store;
     private final ReplayContext<SinkKey, byte[]> context;
     private final PartitionDigester digests;
+    private final OpenPartition<?> open;
 
     /**
      * Resumes at the position stored in {@code rows}.
@@ -46,6 +50,12 @@ public final class ReplayedPartition implements AutoCloseable {
                         kind, task -> PlacementTopology.open(kind, task, served, limits));
         processor.init(context);
         this.digests = served.digests(table, partition);
+        this.open = served.open(table, partition);
+    }
+
+    /** Returns the reply to a command that was folded recently. */
+    public Optional<?> reply(long offset, CommandId command) {
+        return open.outcome(offset, command);
     }
 
     /** Folds a record. The records of each topic must be passed in offset order. */

@@ -70,7 +70,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
         return new FoldProcessor(kind, opener, evidence, consumer, emittedOffsets, false);
     }
 
-    /** Creates a processor that only builds the store. It emits nothing and keeps no replies. */
+    /** Creates a processor that only builds the store. It emits nothing. */
     public static FoldProcessor replay(
             AggregateKind kind, Function<FoldContext, Aggregate<?>> opener) {
         return new FoldProcessor(
@@ -152,8 +152,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
             outputs.forEach(this::forward);
         }
         if (source < progress.size()) {
-            progress.get(source)
-                    .publish(at.offset(), change.command(), isReplay ? null : change.reply());
+            progress.get(source).publish(at.offset(), change.command(), change.reply());
         }
     }
 

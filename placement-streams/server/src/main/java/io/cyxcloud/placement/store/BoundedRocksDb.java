@@ -114,6 +114,7 @@ public final class BoundedRocksDb {
         options.setStatsDumpPeriodSec(0);
         options.setMaxManifestFileSize(MANIFEST_BYTES_MAX);
         BlockBasedTableConfig table = new BlockBasedTableConfig();
+        table.setFormatVersion(6); // A newer default would make a rollback rebuild the stores.
         table.setBlockCache(budget.cache);
         table.setCacheIndexAndFilterBlocks(true);
         table.setCacheIndexAndFilterBlocksWithHighPriority(true);

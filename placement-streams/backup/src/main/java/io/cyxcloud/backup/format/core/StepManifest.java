@@ -37,8 +37,6 @@ public record StepManifest(
         long recordCount,
         Map<String, List<Long>> startOffsets,
         Map<String, List<Long>> endOffsets) {
-    /** The format that this version writes and reads. */
-    public static final int FORMAT = 14;
 
     public StepManifest {
         startOffsets = new TreeMap<>(startOffsets);

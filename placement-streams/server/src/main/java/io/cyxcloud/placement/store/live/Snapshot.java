@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes a local copy of a store that holds only committed rows. It is stored as one line of
- * these fields, followed by their CRC-32C.
+ * Describes a local copy of a store that holds only committed rows. It is stored as one line of its
+ * format and these fields, followed by their CRC-32C.
  *
  * @param directory the name of the directory with the RocksDB files
  * @param topicId the Kafka id of the changelog, which changes if the topic is created again
@@ -26,6 +26,8 @@ record Snapshot(
         long rowCount,
         Compaction compaction,
         List<KeyRange> unerased) {
+    /** Raise it when a store's local files change. The rows belong to the log's format. */
+    private static final String FORMAT = "state-1 ";
 
     /**
      * The last time that the store had no rows that were due for erasure.
@@ -51,19 +53,24 @@ record Snapshot(
                         .map(String::valueOf)
                         .collect(Collectors.joining(" "));
         return withChecksum(
-                fields
+                FORMAT
+                        + fields
                         + unerased.stream()
                                 .map(range -> " " + range.first() + " " + range.last())
                                 .collect(Collectors.joining()));
     }
 
-    /** Parses the result of {@link #encode}; empty if it is damaged. */
+    /** Returns whether a description is intact, but of an older or newer format. */
+    static boolean hasOtherFormat(String text) {
+        return isIntact(text) && !text.startsWith(FORMAT);
+    }
+
+    /** Parses the result of {@link #encode}; empty if it is damaged or has another format. */
     static Optional<Snapshot> decode(String text) {
-        int checksumAt = text.lastIndexOf(' ');
-        if (checksumAt < 0 || !text.equals(withChecksum(text.substring(0, checksumAt)))) {
+        if (!isIntact(text) || !text.startsWith(FORMAT)) {
             return Optional.empty();
         }
-        String[] fields = text.split(" ", -1);
+        String[] fields = text.substring(FORMAT.length()).split(" ", -1);
         List<KeyRange> unerased = new ArrayList<>();
         for (int index = 10; index + 2 < fields.length; index += 2) {
             unerased.add(new KeyRange(fields[index], fields[index + 1]));
@@ -83,7 +90,12 @@ record Snapshot(
                         unerased));
     }
 
-    private static String withChecksum(String fields) {
+    static boolean isIntact(String text) {
+        int checksumAt = text.lastIndexOf(' ');
+        return checksumAt >= 0 && text.equals(withChecksum(text.substring(0, checksumAt)));
+    }
+
+    static String withChecksum(String fields) {
         int checksum = ChangelogPosition.checksum(fields.getBytes(StandardCharsets.UTF_8), null);
         return fields + " " + Integer.toHexString(checksum) + "\n";
     }

@@ -46,13 +46,23 @@ record StoreDirectory(Path root, Path tasks, TopicPartition changelog) {
         return root.resolve("snapshot-" + UUID.randomUUID());
     }
 
-    /** Returns the current snapshot; empty if there is none, or its description is damaged. */
+    /**
+     * Returns the current snapshot; empty if there is none, or it is damaged or of another format.
+     */
     Optional<Snapshot> snapshot() throws IOException {
+        return Snapshot.decode(description());
+    }
+
+    /** Returns whether the snapshot is that of an older or newer version. */
+    boolean hasOtherFormat() throws IOException {
+        return Snapshot.hasOtherFormat(description());
+    }
+
+    private String description() throws IOException {
         try {
-            byte[] text = Files.readAllBytes(root.resolve(POINTER));
-            return Snapshot.decode(new String(text, StandardCharsets.UTF_8));
+            return new String(Files.readAllBytes(root.resolve(POINTER)), StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
-            return Optional.empty();
+            return "";
         }
     }
 
@@ -84,10 +94,12 @@ record StoreDirectory(Path root, Path tasks, TopicPartition changelog) {
     void deleteLeftovers(boolean keepsLive) throws IOException {
         DurableFiles.createDirectories(root);
         Path pointer = root.resolve(POINTER);
-        Path kept = snapshot().map(found -> root.resolve(found.directory())).orElse(pointer);
+        // Every format names the snapshot's directory as one of its words.
+        String text = description();
+        List<String> kept = Snapshot.isIntact(text) ? List.of(text.split(" ")) : List.of();
         for (Path entry : list(root)) {
             if (!entry.equals(pointer)
-                    && !entry.equals(kept)
+                    && !kept.contains(String.valueOf(entry.getFileName()))
                     && !(keepsLive && entry.equals(live()))) {
                 delete(entry);
             }

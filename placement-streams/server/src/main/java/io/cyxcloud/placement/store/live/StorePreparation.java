@@ -63,6 +63,14 @@ record StorePreparation(
         long rowCount = local.map(Snapshot::rowCount).orElse(0L);
         long from = local.map(snapshot -> snapshot.position().firstNeeded()).orElse(0L);
         boolean isRequired = from < extent.start();
+        if (directory.hasOtherFormat()) {
+            LOG.info("Rebuilding the local store of {}: another version wrote it", changelog());
+            // Without the whole changelog, it may be the only copy until a checkpoint has loaded.
+            if (!isRequired) {
+                directory.deleteAll();
+                directory.deleteLeftovers(false);
+            }
+        }
         long offsetMin =
                 isRequired
                         ? extent.start()

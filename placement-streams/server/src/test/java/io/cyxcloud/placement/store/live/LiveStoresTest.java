@@ -200,6 +200,40 @@ class LiveStoresTest {
     }
 
     @Test
+    void aStoreOfAnotherFormatIsKeptUntilItCanBeRebuilt() throws Exception {
+        for (String format : List.of("state-0", "state-999 added")) {
+            write(format, "1");
+            List<Path> old = closeWithFormat(format);
+            assertThat(open()).as("restored records").isPositive();
+            assertThat(old).noneMatch(Files::exists);
+
+            old = closeWithFormat(format);
+            changelog.checkpoint(false);
+            changelog.truncate();
+            changelog.setDisksDown(true);
+            awaitCondition(() -> {
+                assertThat(slot.tryOpen("0_0", Duration.ofMillis(10))).isEmpty();
+                return stores.delay().filter(why -> why.contains("disks are down")).isPresent();
+            });
+            assertThat(old).isNotEmpty().allMatch(Files::exists);
+            changelog.setDisksDown(false);
+            open();
+            assertThat(rows()).isEqualTo(changelog.rows());
+            assertThat(old).noneMatch(Files::exists);
+        }
+        assertThat(losses).isEmpty();
+    }
+
+    /** Returns the files of the snapshot. */
+    private List<Path> closeWithFormat(String format) throws IOException {
+        slot.close(store);
+        String name = slot.directory().snapshot().orElseThrow().directory();
+        Path root = slot.directory().root();
+        Files.writeString(root.resolve("SNAPSHOT"), Snapshot.withChecksum(format + " " + name));
+        return StoreDirectory.list(root.resolve(name));
+    }
+
+    @Test
     void aTruncatedChangelogWaitsForAnIntactCheckpoint() throws Exception {
         slot.close(store);
         changelog.append("a", "1");

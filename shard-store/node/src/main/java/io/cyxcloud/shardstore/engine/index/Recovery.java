@@ -39,6 +39,7 @@ public final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
     private static final int FOLD_COUNT_MAX = 4096;
+    private static final long REPORT_INTERVAL_NS = 10_000_000_000L;
 
     private final SegmentFiles files;
     private final ShardIndex index;
@@ -133,7 +134,15 @@ public final class Recovery {
                 fold.add(header.get(), at);
             }
         }
+        long reportedNs = System.nanoTime();
         for (var segment : sizes.tailMap(from.segment()).entrySet()) {
+            if (System.nanoTime() - reportedNs > REPORT_INTERVAL_NS) {
+                reportedNs = System.nanoTime();
+                LOG.info(
+                        "indexed {} of {} segments",
+                        sizes.headMap(segment.getKey()).size(),
+                        sizes.size());
+            }
             boolean last = segment.getKey().equals(sizes.lastKey());
             long size = segment.getValue();
             LogPoint start =

@@ -92,6 +92,8 @@ public final class RocksIndex implements ShardIndex {
         this.cache = new LRUCache(cacheBytes, -1, false, CACHE_FILTER_SHARE);
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig()
+                        // A newer default would make a rollback rebuild the index.
+                        .setFormatVersion(6)
                         .setBlockCache(cache)
                         .setFilterPolicy(bloom)
                         .setCacheIndexAndFilterBlocks(true)
@@ -175,7 +177,18 @@ public final class RocksIndex implements ShardIndex {
     public static RocksIndex openReadOnly(Path directory) {
         RocksDB.loadLibrary();
         try {
-            return new RocksIndex(directory, READ_ONLY_CACHE_BYTES, true);
+            RocksIndex index = new RocksIndex(directory, READ_ONLY_CACHE_BYTES, true);
+            try {
+                byte[] format = index.db.get(IndexKeys.FORMAT);
+                if (format != null && !Arrays.equals(format, FORMAT)) {
+                    throw new RocksDBException(
+                            "another version of CyxCloud wrote the index. Use that version, or start the disk, which rebuilds it");
+                }
+                return index;
+            } catch (RocksDBException e) {
+                index.close();
+                throw e;
+            }
         } catch (RocksDBException e) {
             throw new IndexException(e);
         }
