@@ -73,6 +73,9 @@ class FileKeyProviderTest {
         assertThatThrownBy(() -> FileKeyProvider.open(file()))
                 .isInstanceOf(IngestException.class)
                 .hasMessageContaining("is not a key file");
+        Files.writeString(file(), "cyx-kek-99 other fields\n");
+        assertThatThrownBy(() -> FileKeyProvider.open(file()))
+                .hasMessageContaining("needs a newer version");
     }
 
     @Test

@@ -169,7 +169,7 @@ class ClusterRecorder {
 
     private static void await(String what, Callable<Boolean> condition) {
         Awaitility.await(what)
-                .atMost(Duration.ofSeconds(90))
+                .atMost(TestServer.WAIT_MAX)
                 .pollInterval(Duration.ofSeconds(1))
                 .pollDelay(Duration.ZERO)
                 .until(condition);

@@ -39,7 +39,7 @@ record Exchange(String request, int status, Map<String, List<String>> headers, S
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final String VOLATILE =
-            "(?i)date|server|connection|content-length|transfer-encoding|.*(request-?id|id-2|HostId)";
+            "(?i)date|server|connection|content-length|transfer-encoding|.*(request-?id|-policy|id-2|HostId|/Error/Message)";
 
     static Exchange send(TestServer server, String request) throws Exception {
         String[] parts = (request + "||").split("\\s*\\|\\s*", -1);

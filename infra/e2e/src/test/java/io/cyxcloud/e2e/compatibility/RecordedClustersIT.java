@@ -32,6 +32,8 @@ class RecordedClustersIT {
     /** The commands that one server cannot be made to send within minutes, by reason. */
     private static final Map<String, List<String>> NOT_RECORDED =
             Map.of(
+                    "a write must race with the deletion of its bucket",
+                    List.of("CancelBucketDeletion"),
                     "a read-through migration needs a second store",
                     List.of("AnnounceWrite", "ReleaseClaims"),
                     "needs a spare or failed disk; the cluster map is stored, never replayed",

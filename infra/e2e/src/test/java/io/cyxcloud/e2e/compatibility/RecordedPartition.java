@@ -60,7 +60,7 @@ record RecordedPartition(
                         MembershipLimits.DEFAULT,
                         GarbageLimits.DEFAULT,
                         Recording.PARTITIONS,
-                        Recording.PARTITIONS,
+                        2 * Recording.PARTITIONS,
                         _ -> {});
         StandaloneRocksStore store = StandaloneRocksStore.small(directory.resolve(toString()));
         try (var partition = new ReplayedPartition(table, number, store, limits)) {
@@ -128,7 +128,11 @@ record RecordedPartition(
         return SchemaBundle.events().byId(ByteBuffer.wrap(value).getInt(1));
     }
 
+    /** Returns the decoded value, or the record itself if it is padding. */
     static Object value(LoggedRecord record) {
+        if (record.value().size() == 0) {
+            return record;
+        }
         Topic<?> topic =
                 Topics.ALL.stream()
                         .filter(one -> one.baseName().equals(record.topic()))

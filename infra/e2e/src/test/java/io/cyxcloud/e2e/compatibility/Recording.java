@@ -33,7 +33,7 @@ record Recording(
     static final Path DIRECTORY = Path.of("src/test/resources/recordings");
     static final String SUFFIX = ".tar.zst";
 
-    /** The count before the growth. */
+    /** The count before the workload doubles it. */
     static final int PARTITIONS = 1;
 
     private static final String NAME = "recording.json";

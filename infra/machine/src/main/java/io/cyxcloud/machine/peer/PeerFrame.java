@@ -54,7 +54,7 @@ record PeerFrame(String label, String json) {
     }
 
     <T> T content(Class<T> type) throws IOException {
-        T content = Json.MAPPER.readValue(json, type);
+        T content = Json.STORED.readValue(json, type);
         if (content == null) {
             throw new IOException("the message '" + label + "' is empty");
         }

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /** Tests an index that is too large to be verified at every open. */
 final class RocksIndexTest {
@@ -70,6 +72,21 @@ final class RocksIndexTest {
             }
         }
         assertThat(IoCounters.bytesReadByThread() - before).isLessThan(Files.size(table()) / 2);
+    }
+
+    @Test
+    void anIndexOfAnotherFormatIsNotReadButRebuilt() throws RocksDBException {
+        Path path = directory.resolve("index");
+        try (RocksDB db = RocksDB.open(path.toString())) {
+            db.put(IndexKeys.FORMAT, new byte[] {99});
+        }
+        assertThatThrownBy(() -> RocksIndex.openReadOnly(path))
+                .hasMessageContaining("another version");
+        ShardEngine.open(directory, TestShards.CONFIG).close();
+        try (RocksIndex index = RocksIndex.openReadOnly(path)) {
+            assertThat(index.find(TestShards.id(REAL_SHARD))).isPresent();
+            assertThat(index.find(TestShards.id(REAL_SHARD + 1))).isEmpty();
+        }
     }
 
     @Test
