@@ -60,6 +60,9 @@ record Recording(
 
     static void start(TestServer server, String... settings) throws IOException {
         List<String> options = new ArrayList<>(server.loopbackOptions());
+        // The log stores the ports of its voters. This block is below the ranges of TestPorts.
+        options.removeIf(option -> option.contains("machine.port"));
+        options.add("--set=machine.port=15100");
         options.add("--console-port=" + TestPorts.next());
         options.add("--set=gateway.customerKeysInClear=true");
         Stream.of(settings).forEach(setting -> options.add("--set=" + setting));
