@@ -1,5 +1,6 @@
 package io.cyxcloud.events.codec;
 
+import io.cyxcloud.events.value.RulesRange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericDatumReader;
@@ -37,14 +39,17 @@ public final class AvroCodec<T> {
      * Caches the schema, id and mapping of a class. The id is a fingerprint, which is slow to
      * compute.
      */
-    private record WriterSchema(Schema schema, int id, RecordMapping mapping) {}
+    private record WriterSchema(Schema schema, int id, RecordMapping mapping, int since) {}
 
-    private final Class<T> type;
+    private record Earlier(Class<?> type, int rules) {}
+
+private final Class<T> type;
     private final SchemaBundle bundle;
 
     private final Map<String, Class<?>> classByName = new HashMap<>();
     private final Map<Class<?>, WriterSchema> writerSchemaByClass = new ConcurrentHashMap<>();
     private final Map<Integer, RecordMapping> currentById = new ConcurrentHashMap<>();
+private final Map<Earlier, Optional<SchemaDowngrade>> downgrades = new ConcurrentHashMap<>();
     private final Map<Integer, GenericDatumReader<GenericRecord>> readers =
             new ConcurrentHashMap<>();
 
@@ -70,8 +75,48 @@ public final class AvroCodec<T> {
         return new AvroCodec<>(type, SchemaBundle.events().bundledOnly());
     }
 
-    public byte[] encode(T value) {
-        WriterSchema writer = writerSchema(value);
+    /**
+ * Encodes a value in the schema of the {@link RulesInEffect}.
+ *
+ * @throws RulesException if the value needs a schema that is not finalized
+ */
+public byte[] encode(T value) {
+    WriterSchema writer = writerSchema(value);
+    return writer.since == RulesRange.FIRST ? write(value, writer)
+        : encode(value, new RulesRange(RulesInEffect.current(), RulesInEffect.cluster().newest()));
+}
+
+/**
+ * Uses the oldest version that can carry the value. A fold needs a later one than its record's for
+ * a row that came from another input or partition.
+ */
+byte[] encode(T value, RulesRange allowed) {
+    WriterSchema writer = writerSchema(value);
+    byte[] newest = write(value, writer);
+    for (int rules = allowed.oldest(); rules <= allowed.newest(); rules++) {
+        if (rules >= writer.since) {
+            return newest;
+        }
+        Optional<byte[]> earlier = downgrades.computeIfAbsent(new Earlier(value.getClass(), rules), this::downgrade)
+                .flatMap(downgrade -> downgrade.apply(newest));
+        if (earlier.isPresent()) {
+            return earlier.get();
+        }
+    }
+    throw new RulesException("this %s needs rules version %d. Run 'cyxcloud upgrade --finalize' first"
+            .formatted(writer.schema.getName(), writer.since));
+}
+
+private Optional<SchemaDowngrade> downgrade(Earlier to) {
+    return bundle.under(to.type, to.rules).map(earlier -> new SchemaDowngrade(bundle.current(to.type), earlier));
+}
+
+/** Encodes in the newest schema, for a temporary file or one that includes its schema. */
+public byte[] encodeNewest(T value) {
+    return write(value, writerSchema(value));
+}
+
+private byte[] write(T value, WriterSchema writer) {
         Output out = new Output();
         out.write(MAGIC);
         out.write(writer.id >>> 24);
@@ -175,7 +220,7 @@ public final class AvroCodec<T> {
         return ByteBuffer.wrap(bytes).getInt(1);
     }
 
-    private static BinaryDecoder body(byte[] bytes) {
+    static BinaryDecoder body(byte[] bytes) {
         return DecoderFactory.get()
                 .binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null);
     }
@@ -195,8 +240,8 @@ public final class AvroCodec<T> {
     }
 
     /** Returns the schema in which a value is encoded. */
-    Schema schemaOf(T value) {
-        return writerSchema(value).schema;
+    Schema schemaOf(byte[] encoded) {
+return bundle.byId(schemaId(encoded));
     }
 
     GenericRecord toAvro(T value) {
@@ -224,7 +269,7 @@ public final class AvroCodec<T> {
         Schema schema = bundle.current(of);
         var writer =
                 new WriterSchema(
-                        schema, SchemaBundle.idOf(schema), RecordMapper.mapping(of, schema));
+                        schema, SchemaBundle.idOf(schema), RecordMapper.mapping(of, schema), bundle.since(schema));
         // This order lets a thread that finds the class find its id too.
         currentById.put(writer.id, writer.mapping);
         writerSchemaByClass.put(of, writer);

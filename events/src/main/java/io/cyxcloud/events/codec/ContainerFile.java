@@ -50,7 +50,7 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
 
     public void add(T value) {
         try {
-            byte[] encoded = codec.encode(value);
+            byte[] encoded = codec.encodeNewest(value);
             writer.appendEncoded(
                     ByteBuffer.wrap(
                             encoded,

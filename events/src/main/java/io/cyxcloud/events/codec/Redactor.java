@@ -75,7 +75,7 @@ public final class Redactor<T> {
         bytes.write(original, 0, AvroCodec.HEADER_BYTES);
         try {
             copy(
-                    codec.schemaOf(value),
+                    codec.schemaOf(original),
                     Treatment.KEEP,
                     DecoderFactory.get()
                             .binaryDecoder(

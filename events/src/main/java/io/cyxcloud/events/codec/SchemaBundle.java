@@ -1,5 +1,6 @@
 package io.cyxcloud.events.codec;
 
+import io.cyxcloud.events.value.RulesRange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -7,12 +8,15 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
 
@@ -30,13 +34,16 @@ public final class SchemaBundle {
 
     private static final int ID_BITS = 30;
 
+/** Begins the line of a schema that is written only from this rules version on. */
+private static final Pattern SINCE = Pattern.compile("\\{\"since\":(\\d+),");
+
     private final Map<Integer, Version> byId;
     private final Map<String, Schema> currentByName;
     private final Map<Integer, Schema> fetched = new ConcurrentHashMap<>();
     private volatile List<SchemaSource> sources = List.of();
 
     /** One version of a record's schema. Version numbers start at 1. */
-    record Version(String name, int number, Schema schema) {}
+    record Version(String name, int number, Schema schema, int since) {}
 
     private SchemaBundle(Map<Integer, Version> byId, Map<String, Schema> currentByName) {
         this.currentByName = currentByName;
@@ -63,11 +70,12 @@ public final class SchemaBundle {
         Map<Integer, Version> byId = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Schema> current = new HashMap<>();
-        for (String line : history) {
-            Schema schema = new Schema.Parser().parse(line);
+        for (String line : history.stream().sorted(Comparator.comparingInt(SchemaBundle::sinceOf)).toList()) {
+Matcher prefix = SINCE.matcher(line);
+Schema schema = new Schema.Parser().parse(prefix.lookingAt() ? prefix.replaceFirst("{") : line);
             String name = schema.getName();
             current.put(name, schema);
-            Version version = new Version(name, counts.merge(name, 1, Integer::sum), schema);
+            Version version = new Version(name, counts.merge(name, 1, Integer::sum), schema, sinceOf(line));
             Version other = byId.put(idOf(schema), version);
             if (other != null) {
                 throw new IllegalStateException(name + " and " + other.name + " share an id");
@@ -76,7 +84,24 @@ public final class SchemaBundle {
         return new SchemaBundle(byId, current);
     }
 
-    /** Returns the schemas of the event log. */
+    private static int sinceOf(String line) {
+Matcher prefix = SINCE.matcher(line);
+return prefix.lookingAt() ? Integer.parseInt(prefix.group(1)) : RulesRange.FIRST;
+}
+
+/** Returns the rules version that introduced a schema; the newest if it is not bundled. */
+int since(Schema schema) {
+Version version = byId.get(idOf(schema));
+return version == null ? RulesRange.SUPPORTED.newest() : version.since;
+}
+
+/** Returns the schema that a rules version writes; empty if it lacks the record. */
+Optional<Schema> under(Class<?> type, int rules) {
+return versions().stream().filter(one -> one.name.equals(type.getSimpleName()) && one.since <= rules)
+ .reduce((_, later) -> later).map(Version::schema);
+}
+
+/** Returns the schemas of the event log. */
     public static SchemaBundle events() {
         return Holder.EVENTS;
     }

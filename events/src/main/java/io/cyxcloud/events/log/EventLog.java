@@ -1,10 +1,14 @@
 package io.cyxcloud.events.log;
 
+import io.cyxcloud.events.codec.Announcement;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.codec.RulesHeader;
+import io.cyxcloud.events.codec.RulesInEffect;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
@@ -167,6 +171,11 @@ public final class EventLog implements AutoCloseable {
                             key,
                             bytes,
                             RecordMarker.of(topic.name(), bytes, headers));
+RulesHeader.add(record.headers(), RulesInEffect.cluster().newest());
+if (topic.equals(Topics.HEARTBEATS) || topic.equals(Topics.ROLE_REPORTS)) {
+String text = Announcement.ofThisProcess().text();
+record.headers().add(Announcement.HEADER, text.getBytes(StandardCharsets.UTF_8));
+}
             var _ =
                     producer.send(
                             record,

@@ -3,6 +3,7 @@ package io.cyxcloud.events.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.codec.SchemaBundle.Version;
+import io.cyxcloud.events.value.RulesRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,14 +45,15 @@ class SchemaHistoryTest {
         if (Boolean.getBoolean("schemas.accept")) {
             // An id ignores documentation and annotations, so such a change replaces its line.
             Map<Integer, Schema> lines = new LinkedHashMap<>();
-            Stream.concat(history().schemas().stream(), current().values().stream())
+            SchemaBundle before = history();
+Stream.concat(before.schemas().stream(), current().values().stream())
                     .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema));
             for (Path module : MODULES) {
                 Files.write(
                         module.resolve(HISTORY),
                         lines.values().stream()
                                 .filter(schema -> moduleOf(schema).equals(module))
-                                .map(Schema::toString)
+                                .map(schema -> line(schema, before.since(schema)))
                                 .toList());
             }
         }
@@ -115,7 +117,11 @@ class SchemaHistoryTest {
                                 .isEqualTo(schema));
     }
 
-    private static List<String> incompatibilities(SchemaBundle bundle) {
+    static String line(Schema schema, int since) {
+return (since == RulesRange.FIRST ? "{" : "{\"since\":" + since + ",") + schema.toString().substring(1);
+}
+
+private static List<String> incompatibilities(SchemaBundle bundle) {
         List<String> found = new ArrayList<>();
         for (Version reader : bundle.versions()) {
             for (Version writer : bundle.versions()) {

@@ -37,6 +37,7 @@ import io.cyxcloud.cli.setup.InitCommand;
 import io.cyxcloud.cli.setup.KeysCommand;
 import io.cyxcloud.cli.setup.PkiCommand;
 import io.cyxcloud.cli.setup.TopicsCommand;
+import io.cyxcloud.cli.setup.UpgradeCommand;
 import io.cyxcloud.cli.simulate.SimulateCommand;
 import io.cyxcloud.cli.status.ClassesCommand;
 import io.cyxcloud.cli.status.StatusCommand;
@@ -105,7 +106,7 @@ public final class CyxCloud {
                     SchemasCommand.class,
                     LogCommand.class,
                     RecoverCommand.class,
-                    DrillCommand.class,
+                    DrillCommand.class, UpgradeCommand.class,
                     SalvageCommand.class,
                     BucketsCommand.class,
                     InitCommand.class,

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class CyxCloudTest {
-    private static final int COMMAND_COUNT_MAX = 115;
+    private static final int COMMAND_COUNT_MAX = 116;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

@@ -42,7 +42,10 @@ public final class StatusReport {
             return out.toString();
         }
         disks(out, status.isStale() ? "last known" : "disks", status.disks());
-        List<String> protection = status.summary();
+        if (!status.upgrade().isEmpty()) {
+line(out, "upgrade", status.upgrade());
+}
+List<String> protection = status.summary();
         for (int i = 0; i < protection.size(); i++) {
             line(out, i == 0 ? "protection" : "", protection.get(i));
         }

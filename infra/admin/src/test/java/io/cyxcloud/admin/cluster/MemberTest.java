@@ -3,6 +3,7 @@ package io.cyxcloud.admin.cluster;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
@@ -75,7 +76,7 @@ class MemberTest {
                                 joining(number)
                                         .withDisk(disk(1, 0))
                                         .withDisk(disk(2, DiskEntry.NO_LOG_SLOT)))
-                        .toList());
+                        .toList(), RulesRange.SUPPORTED);
     }
 
     private static MachineEntry joining(int number) {

@@ -32,7 +32,7 @@ public final class CommandGroups {
                     new Group("Users and keys", "user keys pki"),
                     new Group(
                             "Cluster operations",
-                            "status doctor machine join-token rebalance verify config"),
+                            "status doctor machine join-token rebalance upgrade verify config"),
                     new Group("Events and billing", "trace events schemas projection usage settle"),
                     new Group(
                             "Log maintenance and recovery",

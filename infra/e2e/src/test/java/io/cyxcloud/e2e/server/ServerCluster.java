@@ -112,6 +112,7 @@ final class ServerCluster implements AutoCloseable {
     private @Nullable VerifiedLoad load;
     private String lastWait = "";
     private boolean finished;
+private @Nullable Path launcher;
     private int sampleSize = Integer.MAX_VALUE;
 
     /** Creates a cluster on plain directories, whose background work starts early. */
@@ -133,7 +134,12 @@ final class ServerCluster implements AutoCloseable {
         return new ServerCluster(directory, List.of(), true);
     }
 
-    List<Machine> machines() {
+    /** Applies {@link TestServer#install} to the machines that are added from now on. */
+void install(@Nullable Path other) {
+launcher = other;
+}
+
+List<Machine> machines() {
         return List.copyOf(machines);
     }
 
@@ -424,6 +430,7 @@ final class ServerCluster implements AutoCloseable {
             throws IOException {
         Machine machine = new Machine(wrapper, javaFlags);
         machines.add(machine);
+machine.server.install(launcher);
         machine.server.addDisks(diskCount);
         if (onImages) {
             for (Path disk : machine.server.disks()) {

@@ -1,6 +1,8 @@
 package io.cyxcloud.kafka.broker;
 
+import io.cyxcloud.events.codec.RulesInEffect;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.process.DirectoryTree;
@@ -250,7 +252,7 @@ public record BrokerDirectory(Path path) {
                 .addDirectory(staging)
                 .setMetadataLogDirectory(staging)
                 .setControllerListenerName(BrokerServer.CONTROLLER_LISTENER)
-                .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
+                .setReleaseVersion(MetadataVersion.fromFeatureLevel(RulesRange.kafkaLevel(RulesInEffect.current())))
                 .setIgnoreFormatted(true)
                 .setPrintStream(new PrintStream(PrintStream.nullOutputStream()));
     }

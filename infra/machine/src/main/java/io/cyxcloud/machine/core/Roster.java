@@ -3,10 +3,12 @@ package io.cyxcloud.machine.core;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.RulesRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -19,14 +21,16 @@ import java.util.stream.Stream;
  *
  * @param log never reset, so that a machine which has lost its replicas does not start an empty one
  * @param machines ordered by number, including the removed ones
+ * @param rules a copy of the versions that the log needs, which is checked before the log starts
  */
-public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) {
+public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines, RulesRange rules) {
 
     private static final int SHORT_ID_LENGTH = 8;
 
     public Roster {
         requireNonNull(cluster, "cluster");
         requireNonNull(log, "log");
+rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
         machines = machines.stream().sorted(Comparator.comparingInt(MachineEntry::number)).toList();
         if (machines.stream().map(MachineEntry::number).distinct().count() < machines.size()) {
             throw new IllegalArgumentException("a machine number is listed twice");
@@ -35,7 +39,7 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
 
     /** Returns the roster of a new cluster. */
     public static Roster of(UUID cluster, MachineEntry first) {
-        return new Roster(cluster, CurrentLog.NONE, List.of(first));
+        return new Roster(cluster, CurrentLog.NONE, List.of(first), RulesRange.of(RulesRange.SUPPORTED.newest()));
     }
 
     /** Returns the first eight hexadecimal digits of the cluster id. */
@@ -124,8 +128,7 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
                 log,
                 Stream.concat(
                                 machines.stream().filter(one -> one.number() != machine.number()),
-                                Stream.of(machine))
-                        .toList());
+                                Stream.of(machine)).toList(), rules);
     }
 
     /** Changes a machine, if there is one with this number. */
@@ -135,8 +138,13 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
 
     /** Returns the roster with a new log, which replaces the present one. */
     public Roster withNewLog(String kafkaClusterId) {
-        return new Roster(cluster, new CurrentLog(log.number() + 1, kafkaClusterId), machines);
-    }
+        return new Roster(cluster, new CurrentLog(log.number() + 1, kafkaClusterId), machines, rules);
+}
+
+/** Returns the roster with these rules versions, unless it has later ones. */
+public Roster withRules(RulesRange needed) {
+return new Roster(cluster, log, machines, rules.max(needed));
+}
 
     /**
      * Combines two copies. The result does not depend on their order.
@@ -153,6 +161,6 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines) 
         Map<Integer, MachineEntry> all = new TreeMap<>();
         Stream.concat(machines.stream(), other.machines.stream())
                 .forEach(machine -> all.merge(machine.number(), machine, MachineEntry::merge));
-        return new Roster(cluster, log.max(other.log), List.copyOf(all.values()));
+        return new Roster(cluster, log.max(other.log), List.copyOf(all.values()), rules.max(other.rules));
     }
 }

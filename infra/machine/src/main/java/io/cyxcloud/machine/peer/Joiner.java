@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.DiskSet;
@@ -128,7 +129,7 @@ public final class Joiner {
         int foreignCount = 0;
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
-            JoinRequest request = new JoinRequest(token.secret(), applicant.apply(address));
+            JoinRequest request = new JoinRequest(token.secret(), applicant.apply(address), RulesRange.SUPPORTED);
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.Roster;
@@ -42,7 +43,7 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** Asks whether a port is open. With {@code opens}, an excluded machine opens it briefly. */
     record PortQuery(int port, boolean opens) {}
 
-    record JoinRequest(String secret, Applicant applicant) {}
+    record JoinRequest(String secret, Applicant applicant, RulesRange supported) {}
 
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}

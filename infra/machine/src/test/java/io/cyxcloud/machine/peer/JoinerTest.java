@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.peer.core.Ledger;
@@ -61,7 +62,7 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1));
+                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1), RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");
 

@@ -6,6 +6,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -127,6 +128,9 @@ public final class BrokerLink implements AutoCloseable {
             if (!missing.isEmpty()) {
                 awaitBrokers(config.replicationFactor());
             }
+if (missing.size() == Topics.ALL.size()) {
+new ClusterRules(admin).write(RulesRange.of(RulesRange.SUPPORTED.newest()), config);
+}
             List<NewTopic> newTopics =
                     Topics.ALL.stream()
                             .filter(topic -> missing.contains(topic.name()))
@@ -202,8 +206,13 @@ public final class BrokerLink implements AutoCloseable {
                 .size();
     }
 
-    private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
-        return admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    /** Lists the topics, and thereby adopts the log's rules, or refuses the log. */
+private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
+        Set<String> names = admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+if (!names.contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))) {
+ClusterRules.in(names).ifPresent(ClusterRules::adopt);
+}
+return names;
     }
 
     private interface Condition {

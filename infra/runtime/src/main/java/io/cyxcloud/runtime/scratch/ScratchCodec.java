@@ -31,7 +31,7 @@ public record ScratchCodec<V>(Writer<V> writer, Reader<V> reader) {
     /** Returns the codec of a type that has an Avro schema. */
     public static <V> ScratchCodec<V> of(Class<V> type) {
         AvroCodec<V> avro = AvroCodec.strict(type);
-        return of(avro::encode, avro::decode);
+        return of(avro::encodeNewest, avro::decode);
     }
 
     public static <V> ScratchCodec<V> of(Function<V, byte[]> encode, Function<byte[], V> decode) {

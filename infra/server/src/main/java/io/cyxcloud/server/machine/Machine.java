@@ -9,6 +9,7 @@ import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
@@ -39,6 +40,7 @@ import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.server.roles.RoleReporter;
+import io.cyxcloud.server.roles.RulesWatch;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -211,7 +213,10 @@ public final class Machine implements AutoCloseable {
         ProcessContext connected =
                 logUsers.add(
                         ProcessContext.connect(shared, kafka, true, onFailure, monitor, startup));
-        connected.useLocalBrokers(new MachineBrokers(replicas));
+        var _ = logUsers.add(RulesWatch.start(kafka, needed -> {
+var _ = files.roster().update(known -> known.withRules(needed));
+}));
+connected.useLocalBrokers(new MachineBrokers(replicas));
         MachineRoles started =
                 logUsers.add(
                         new MachineRoles(
@@ -425,7 +430,8 @@ public final class Machine implements AutoCloseable {
         CurrentLog first = roster().log();
         files.roster()
                 .listen(next -> {
-                    if (!first.equals(CurrentLog.NONE) && !next.log().equals(first)) {
+                    RulesRange.SUPPORTED.refusal("the cluster", next.rules()).ifPresent(onFailure);
+if (!first.equals(CurrentLog.NONE) && !next.log().equals(first)) {
                         onFailure.accept(
                                 "'cyxcloud recover' has replaced the log on another machine. Start this server again");
                     }

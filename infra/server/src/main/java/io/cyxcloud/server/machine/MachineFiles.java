@@ -17,6 +17,7 @@ import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.machine.peer.StableNames;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
@@ -72,7 +73,8 @@ record MachineFiles(
             throw e;
         }
         try {
-            StableNames.install(
+            ClusterRules.adopt(files.roster.current().rules());
+StableNames.install(
                     files.roster::current, files.roster.identity().number(), localAddress(config));
             disks.activate(files.roster, files.shared::copyTo);
             PortBlock ports = ports(config).orElse(files.roster.self().ports());
@@ -88,6 +90,7 @@ record MachineFiles(
             MachineOptions options, CyxConfig config, DiskSet disks, MachineIdentity identity)
             throws IOException {
         Roster stored = disks.storedRoster();
+ClusterRules.require("the cluster", stored.rules());
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
         PeerService.requireMember(stored, identity);
         if (disks.healthy().isEmpty()) {

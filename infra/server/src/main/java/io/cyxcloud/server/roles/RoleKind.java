@@ -99,7 +99,8 @@ public enum RoleKind {
                                     onFailure,
                                     monitor,
                                     startup));
-            parts.add(start(config, context));
+            parts.add(RulesWatch.start(context.kafka(), _ -> {}));
+parts.add(start(config, context));
             parts.add(RoleReporter.start(processId(), List.of(this), context));
             return parts;
         } catch (Exception e) {

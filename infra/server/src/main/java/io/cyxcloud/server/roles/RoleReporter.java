@@ -33,7 +33,10 @@ public final class RoleReporter {
     public static final List<RoleKind> ROLES =
             List.of(RoleKind.GATEWAY, RoleKind.WORKER, RoleKind.REPAIR);
 
-    /** A cluster that has become ready must not look unavailable for long. */
+    /** These report only for the announcement of their software, which an upgrade needs. */
+private static final List<RoleKind> ANNOUNCING = List.of(RoleKind.METADATA, RoleKind.CONSOLE);
+
+/** A cluster that has become ready must not look unavailable for long. */
     private static final Duration CHECK_WHILE_UNREADY = Duration.ofMillis(200);
 
     /** No request waits for a worker or for repair, so their starts and rebalances are no fault. */
@@ -60,14 +63,14 @@ public final class RoleReporter {
     }
 
     /**
-     * Reports on those of the roles that are in {@link #ROLES}, until the result is closed.
+     * Reports on those of the roles that may write reports, until the result is closed.
      *
      * @param name tells the process from all others
      */
     public static AutoCloseable start(
             String name, Collection<RoleKind> roles, ProcessContext context) {
         CloseableStack parts = new CloseableStack();
-        List<RoleKind> reporting = roles.stream().filter(ROLES::contains).toList();
+        List<RoleKind> reporting = roles.stream().filter(role -> ROLES.contains(role) || ANNOUNCING.contains(role)).toList();
         if (!reporting.isEmpty()) {
             RoleReporter reporter = new RoleReporter(name, reporting, context);
             var _ = parts.<AutoCloseable>add(reporter::withdraw);

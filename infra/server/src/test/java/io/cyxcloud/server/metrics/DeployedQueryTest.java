@@ -188,6 +188,6 @@ class DeployedQueryTest {
                 null,
                 List.of(),
                 HealthVerdict.of(List.of(), List.of()),
-                HealthVerdict.HEALTHY);
+                HealthVerdict.HEALTHY, "");
     }
 }

@@ -5,6 +5,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.restore.LogRestore;
+import io.cyxcloud.backup.restore.NeededRules;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
 import io.cyxcloud.events.value.Plural;
@@ -12,6 +13,7 @@ import io.cyxcloud.kafka.broker.JournalFile;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.ClusterRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,7 +175,9 @@ public final class LogRecovery {
     /** Reads all records, and returns what {@link #run} would restore. */
     public Report preview() throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
-        tail.read(_ -> {});
+        NeededRules rules = new NeededRules();
+tail.read(rules);
+ClusterRules.require("the backup", rules.range());
         return report(tail);
     }
 

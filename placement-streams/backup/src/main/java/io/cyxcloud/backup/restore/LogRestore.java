@@ -20,6 +20,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
 import java.util.HashMap;
@@ -125,7 +126,9 @@ public final class LogRestore {
                             .formatted(
                                     Plural.of(plan.recordCount(), "record"),
                                     Plural.of(plan.rowCount(), "row")));
-            records.read(writer::append);
+            NeededRules rules = new NeededRules();
+records.read(rules.andThen(writer::append));
+new ClusterRules(admin).write(rules.range(), config);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
             long recoveredMs = System.currentTimeMillis();

@@ -18,7 +18,7 @@ final class RowOwners {
     static final int LOCAL = -2;
 
     private static final String COPIED = "BCDFGHJKLMNTY_rsty";
-    private static final String STAYING = "\0EIPRSfz";
+    private static final String STAYING = "\0#EIPRSfz";
     private static final String MOVING = "AOQUVWXZabcdeghijklmnopquvw";
 
     private RowOwners() {}

@@ -1,5 +1,8 @@
 package io.cyxcloud.placement.runtime;
 
+import io.cyxcloud.events.codec.RulesHeader;
+import io.cyxcloud.events.codec.RulesInEffect;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.placement.store.Rows;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +40,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     private List<String> inputs;
     private Aggregate<?> aggregate;
     private RecoveryFence fence;
+private PartitionRules rules;
     private @Nullable SourcePositions positions;
     private @Nullable EmittedCommands emitted;
 
@@ -84,6 +88,9 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
         inputs = kind.inputs();
         FoldContext context =
                 new FoldContext(task, new Rows(store), evidence, this::applyBackground);
+// Membership is never replayed, and a new store of it reads days of old heartbeats.
+int oldest = kind.isReplayable() ? RulesRange.SUPPORTED.oldest() : RulesRange.FIRST;
+rules = new PartitionRules(context.rows(), inputs, new RulesRange(oldest, RulesRange.SUPPORTED.newest()));
         positions = kind.isReplayable() ? new SourcePositions(inputs, context, consumer) : null;
         emitted =
                 kind.repliesToCommands()
@@ -106,24 +113,23 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
             OpenPartition<?> open = aggregate.progress().getFirst();
             open.publish(Math.max(open.applied(), at.offset()), null); // Releases waiting reads.
         } else if (isNew) {
-            process(
-                    aggregate,
-                    source,
-                    record,
-                    new InputRecord(
+            var input = new InputRecord(
                             at.topic(),
                             at.partition(),
                             anchor,
                             record.key(),
                             record.timestamp(),
-                            fence.rejects(record)));
+                            fence.rejects(record), rules.of(source, record));
+RulesInEffect.fold(input.rules(), () -> process(aggregate, source, record, input));
         }
     }
 
     @Override
     public void close() {
         CommitPace.ofThread().cancel(commitRequest);
-        aggregate.progress().forEach(OpenPartition::close);
+        if (aggregate != null) { // init() may have refused the store
+aggregate.progress().forEach(OpenPartition::close);
+}
     }
 
     private <R> void process(
@@ -139,6 +145,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
                 .write(() -> {
                     stored.add(first.storeAll());
                     fence.apply(at.topic(), record);
+rules.store(source, at.rules());
                     if (positions != null) {
                         positions.advance(source, at.anchor());
                     }
@@ -179,7 +186,9 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
 
     private void forward(Output output) {
         onChange();
-        task.forward(output.record(), kind.sink(output.topic()));
+        Record<SinkKey, byte[]> record = output.record();
+RulesHeader.add(record.headers(), RulesInEffect.current());
+task.forward(record, kind.sink(output.topic()));
     }
 
     private void onChange() {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * 0x00 0x7e                                       offset of the last command that had events
  * 0x00 0x7f                                       offset up to which events were emitted before
  *                                                 this store was created
+ * '#'  source(1)                                  rules version of that input, unless the first
  * 'A'                                             responses to recent admin commands
  * 'H'                                             log time of the last command, Unix ms
  * 'R'  partition(4)                               checksum of the references sent to, or received
@@ -48,7 +49,11 @@ public final class StoreKeys {
         return new KeyBuilder('_').number(0).number(0).key();
     }
 
-    static Bytes time() {
+    public static Bytes rules(int source) {
+return new KeyBuilder('#').number(source, 1).key();
+}
+
+static Bytes time() {
         return table('H');
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings unavailable if the log or metadata could not be read, and degraded if the
  *     reader's machine knows of a fault
  * @param roles whether a gateway, a worker and repair are ready
+ * @param upgrade the next step of an unfinished upgrade; empty if there is none
  */
 public record ClusterStatus(
         long atMs,
@@ -45,7 +46,7 @@ public record ClusterStatus(
         @Nullable LogRedundancy logReplicas,
         List<Alert> alerts,
         HealthVerdict findings,
-        HealthVerdict roles) {
+        HealthVerdict roles, String upgrade) {
     public ClusterStatus {
         disks = List.copyOf(disks);
         repairs = List.copyOf(repairs);
@@ -71,7 +72,7 @@ public record ClusterStatus(
                 null,
                 List.of(),
                 findings,
-                HealthVerdict.HEALTHY);
+                HealthVerdict.HEALTHY, "");
     }
 
     /** Returns whether some values are the last known ones, rather than current. */

@@ -235,6 +235,6 @@ class ClusterStatusTest {
                 log,
                 List.of(),
                 HealthVerdict.of(List.of(), findings),
-                HealthVerdict.HEALTHY);
+                HealthVerdict.HEALTHY, "");
     }
 }

@@ -88,6 +88,7 @@ public final class TestServer implements AutoCloseable {
     private Map<String, String> environment = Map.of();
     private volatile @Nullable CommandProcess process;
     private int startCount;
+private @Nullable Path launcher;
 
     /**
      * Creates a machine without disks.
@@ -156,7 +157,12 @@ public final class TestServer implements AutoCloseable {
         environment = Map.copyOf(variables);
     }
 
-    /** Returns the latest server process. */
+    /** Uses another build's launcher for the following starts and commands; null for this one. */
+public void install(@Nullable Path other) {
+launcher = other;
+}
+
+/** Returns the latest server process. */
     public ProcessHandle process() {
         return Objects.requireNonNull(process).handle();
     }
@@ -293,7 +299,10 @@ public final class TestServer implements AutoCloseable {
     private ProcessBuilder builder(List<String> arguments, List<String> flags) throws IOException {
         ProcessBuilder builder =
                 TestInstallation.command(wrapper, flags, arguments).directory(directory.toFile());
-        builder.environment().remove("RUNTIME_DIRECTORY");
+        if (launcher != null) {
+builder.command().set(wrapper.size(), launcher.toString());
+}
+builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
 
         return builder;

@@ -1,0 +1,38 @@
+package io.cyxcloud.backup.restore;
+
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.codec.RulesHeader;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.value.RulesRange;
+import io.cyxcloud.placement.runtime.AggregateKind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** Finds the rules versions that the records of a backup need. Not thread-safe. */
+public final class NeededRules implements Consumer<LoggedRecord> {
+    private final List<String> inputs = Stream.of(AggregateKind.values()).filter(AggregateKind::isReplayable)
+            .flatMap(kind -> kind.inputs().stream()).toList();
+    private final Map<TopicPartition, Integer> versions = new HashMap<>();
+    private int oldest = Integer.MAX_VALUE;
+    private int newest = RulesRange.FIRST;
+
+    @Override
+    public void accept(LoggedRecord logged) {
+        ConsumerRecord<byte[], byte[]> record = logged.toConsumerRecord();
+        int version = versions.merge(new TopicPartition(record.topic(), record.partition()),
+                RulesHeader.find(record.headers(), record.topic(), record.value()), Math::max);
+        newest = Math.max(newest, version);
+        if (version < oldest && inputs.contains(record.topic()) && RecordMarker.isPresent(record) && record.value().length > 0) {
+            oldest = version;
+        }
+    }
+
+    public RulesRange range() {
+        return new RulesRange(Math.min(oldest, newest), newest);
+    }
+}
