@@ -11,6 +11,7 @@
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-cluster</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-metadata</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <!-- Child processes run the assembled jars. -->
     <dependency><groupId>io.cyxcloud</groupId><artifactId>dist</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>

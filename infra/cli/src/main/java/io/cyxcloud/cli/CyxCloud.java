@@ -53,6 +53,7 @@ import io.cyxcloud.cli.transfer.RemoveBucketCommand;
 import io.cyxcloud.cli.transfer.RemoveCommand;
 import io.cyxcloud.cli.transfer.StatCommand;
 import io.cyxcloud.cli.users.UserCommand;
+import io.cyxcloud.events.codec.RulesException;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.runtime.config.ConfigException;
@@ -323,7 +324,7 @@ public final class CyxCloud {
         boolean expected =
                 failure instanceof OperatorException
                         || failure instanceof ConfigException
-                        || failure instanceof LogGapException
+                        || failure instanceof LogGapException || failure instanceof RulesException
                         || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "

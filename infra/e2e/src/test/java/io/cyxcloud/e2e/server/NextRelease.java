@@ -11,8 +11,11 @@ import io.cyxcloud.placement.api.query.BucketReply.BucketRejected;
 import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.placement.bucket.BucketAggregate;
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,15 +70,28 @@ final class NextRelease {
                 }
             }
         }
-        try (var zip = FileSystems.newFileSystem(lib.resolve("schemas.jar"), Map.of("create", "true"))) {
-            Path codec = Files.createDirectories(zip.getPath("io/cyxcloud/events/codec"));
-            Files.write(codec.resolve("schema-history.jsonl"), schemas());
-        }
+        var _ = writeSchemas(lib.resolve("schemas.jar"));
         Files.createSymbolicLink(home.resolve("runtime"), Path.of(System.getProperty("java.home")));
         return Files.copy(CHECKOUT.resolve("cyxcloud"), home.resolve("cyxcloud"), StandardCopyOption.COPY_ATTRIBUTES);
     }
 
-    private static Path compile(Path home) throws IOException {
+    /** Returns a loader of the build, and of the tests, that shares no classes with this one. */
+static URLClassLoader load(Path home) throws IOException {
+List<URL> urls = new ArrayList<>();
+urls.add(compile(home).toUri().toURL());
+urls.add(writeSchemas(home.resolve("schemas.jar")).toUri().toURL());
+for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+urls.add(Path.of(entry).toUri().toURL());
+}
+return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+}
+
+private static Path writeSchemas(Path jar) throws IOException {
+try (var zip = FileSystems.newFileSystem(jar, Map.of("create", "true"))) { Path codec = Files.createDirectories(zip.getPath("io/cyxcloud/events/codec")); Files.write(codec.resolve("schema-history.jsonl"), schemas()); }
+return jar;
+}
+
+private static Path compile(Path home) throws IOException {
         Path classes = home.resolve("classes");
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", classes.toString(), "-cp", System.getProperty("java.class.path")));
         arguments.add(patch(home, "events", RulesRange.class, "(SUPPORTED = new RulesRange\\(\\d+), \\d+", "$1, " + RULES));

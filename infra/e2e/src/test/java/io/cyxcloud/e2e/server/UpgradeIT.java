@@ -10,10 +10,12 @@ import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +37,7 @@ class UpgradeIT {
     private static final int DISKS_PER_MACHINE = 2;
 
     @TempDir private Path directory;
+private final List<Throwable> failedRequests = new ArrayList<>();
 
     private interface Step {
         void run() throws Exception;
@@ -85,10 +88,11 @@ class UpgradeIT {
                 assertThat(refused.server().output()).contains("needs rules version " + NextRelease.RULES);
             }
             assertThat(modificationTimes(third)).isEqualTo(before);
+assertThat(failedRequests).isEmpty();
         }
     }
 
-    private static void restart(ServerCluster cluster, @Nullable Path launcher, Machine... machines) throws Exception {
+    private void restart(ServerCluster cluster, @Nullable Path launcher, Machine... machines) throws Exception {
         for (Machine machine : machines) {
             cluster.withdraw(machine);
             withoutFailure(cluster.serving().getFirst(), () -> {
@@ -101,7 +105,7 @@ class UpgradeIT {
     }
 
     /** Runs a step beside a client that, unlike the cluster's load, has only the SDK's retries. */
-    private static void withoutFailure(Machine gateway, Step step) throws Exception {
+    private void withoutFailure(Machine gateway, Step step) throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         try (TestBucketClient s3 = TestServer.client(gateway.endpoint(), "sdk-" + UUID.randomUUID(), SDK_ATTEMPTS);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -120,7 +124,12 @@ class UpgradeIT {
             } finally {
                 isDone.set(true);
             }
-            client.get();
+            try {
+client.get();
+} catch (ExecutionException e) {
+TestServer.report("a request has failed: " + e);
+failedRequests.add(e);
+}
         }
     }
 

@@ -73,7 +73,17 @@ class JoinerTest {
     }
 
     @Test
-    void idleConnectionsDoNotKeepCallersOut() throws Exception {
+    void aReleaseWithoutTheClustersRulesIsNotAdmitted() throws Exception {
+TestMachine first = machine().found();
+String token = first.invite();
+var _ = first.store().update(roster -> roster.withRules(RulesRange.of(99)));
+Ledger before = first.files().ledger();
+assertThatThrownBy(() -> machine().join(token)).hasMessageContaining("rules version 99");
+assertThat(first.files().ledger()).isEqualTo(before);
+}
+
+@Test
+void idleConnectionsDoNotKeepCallersOut() throws Exception {
         TestMachine first = machine().found();
         List<Socket> idle = new ArrayList<>();
         try {

@@ -35,7 +35,7 @@ public final class MapStore implements KeyValueStore<Bytes, byte[]> {
         this("map");
     }
 
-    MapStore(String name) {
+    public MapStore(String name) {
         this.name = name;
     }
 

@@ -18,7 +18,7 @@ import org.apache.kafka.streams.state.Stores;
 import org.jspecify.annotations.Nullable;
 
 /** One partition of a command topic, with its processor and in-memory store. Not thread-safe. */
-final class InMemoryTask {
+public final class InMemoryTask {
     private final KeyValueStore<Bytes, byte[]> store;
     private final MockProcessorContext<SinkKey, byte[]> context;
     private final Processor<byte[], byte[], SinkKey, byte[]> processor;
@@ -29,7 +29,7 @@ final class InMemoryTask {
      *
      * @param origin the task whose rows and end offset are copied; null to start empty
      */
-    InMemoryTask(
+    public InMemoryTask(
             Processor<byte[], byte[], SinkKey, byte[]> processor,
             String storeName,
             int partition,
@@ -62,7 +62,7 @@ final class InMemoryTask {
      * Processes an encoded command at a log time (Unix ms), and returns the encoded records that it
      * emits.
      */
-    List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs, Header... headers) {
+    public List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs, Header... headers) {
         context.resetForwards();
         context.setCurrentSystemTimeMs(timeMs);
         context.setRecordMetadata(topic.name(), context.taskId().partition(), endOffset++);
