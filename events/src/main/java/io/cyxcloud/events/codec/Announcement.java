@@ -14,7 +14,8 @@ public record Announcement(RulesRange supported, RulesRange inUse, String releas
     public static final String HEADER = "cyx-sw";
 
     private static final String RELEASE =
-            Objects.requireNonNullElse(Announcement.class.getPackage().getImplementationVersion(), "unknown");
+            Objects.requireNonNullElse(
+                    Announcement.class.getPackage().getImplementationVersion(), "unknown");
 
     public static Announcement ofThisProcess() {
         return new Announcement(RulesRange.SUPPORTED, RulesInEffect.cluster(), RELEASE);
@@ -24,8 +25,13 @@ public record Announcement(RulesRange supported, RulesRange inUse, String releas
     public static Optional<Announcement> parse(String text) {
         String[] words = text.split(" ", 5);
         try {
-            return words.length < 5 ? Optional.empty()
-                    : Optional.of(new Announcement(range(words[0], words[1]), range(words[2], words[3]), words[4]));
+            return words.length < 5
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Announcement(
+                                    range(words[0], words[1]),
+                                    range(words[2], words[3]),
+                                    words[4]));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -36,6 +42,12 @@ public record Announcement(RulesRange supported, RulesRange inUse, String releas
     }
 
     public String text() {
-        return "%s %s %s %s %s".formatted(supported.oldest(), supported.newest(), inUse.oldest(), inUse.newest(), release);
+        return "%s %s %s %s %s"
+                .formatted(
+                        supported.oldest(),
+                        supported.newest(),
+                        inUse.oldest(),
+                        inUse.newest(),
+                        release);
     }
 }

@@ -43,13 +43,13 @@ public final class AvroCodec<T> {
 
     private record Earlier(Class<?> type, int rules) {}
 
-private final Class<T> type;
+    private final Class<T> type;
     private final SchemaBundle bundle;
 
     private final Map<String, Class<?>> classByName = new HashMap<>();
     private final Map<Class<?>, WriterSchema> writerSchemaByClass = new ConcurrentHashMap<>();
     private final Map<Integer, RecordMapping> currentById = new ConcurrentHashMap<>();
-private final Map<Earlier, Optional<SchemaDowngrade>> downgrades = new ConcurrentHashMap<>();
+    private final Map<Earlier, Optional<SchemaDowngrade>> downgrades = new ConcurrentHashMap<>();
     private final Map<Integer, GenericDatumReader<GenericRecord>> readers =
             new ConcurrentHashMap<>();
 
@@ -76,47 +76,54 @@ private final Map<Earlier, Optional<SchemaDowngrade>> downgrades = new Concurren
     }
 
     /**
- * Encodes a value in the schema of the {@link RulesInEffect}.
- *
- * @throws RulesException if the value needs a schema that is not finalized
- */
-public byte[] encode(T value) {
-    WriterSchema writer = writerSchema(value);
-    return writer.since == RulesRange.FIRST ? write(value, writer)
-        : encode(value, new RulesRange(RulesInEffect.current(), RulesInEffect.cluster().newest()));
-}
-
-/**
- * Uses the oldest version that can carry the value. A fold needs a later one than its record's for
- * a row that came from another input or partition.
- */
-byte[] encode(T value, RulesRange allowed) {
-    WriterSchema writer = writerSchema(value);
-    byte[] newest = write(value, writer);
-    for (int rules = allowed.oldest(); rules <= allowed.newest(); rules++) {
-        if (rules >= writer.since) {
-            return newest;
-        }
-        Optional<byte[]> earlier = downgrades.computeIfAbsent(new Earlier(value.getClass(), rules), this::downgrade)
-                .flatMap(downgrade -> downgrade.apply(newest));
-        if (earlier.isPresent()) {
-            return earlier.get();
-        }
+     * Encodes a value in the schema of the {@link RulesInEffect}.
+     *
+     * @throws RulesException if the value needs a schema that is not finalized
+     */
+    public byte[] encode(T value) {
+        WriterSchema writer = writerSchema(value);
+        return writer.since == RulesRange.FIRST
+                ? write(value, writer)
+                : encode(
+                        value,
+                        new RulesRange(RulesInEffect.current(), RulesInEffect.cluster().newest()));
     }
-    throw new RulesException("this %s needs rules version %d. Run 'cyxcloud upgrade --finalize' first"
-            .formatted(writer.schema.getName(), writer.since));
-}
 
-private Optional<SchemaDowngrade> downgrade(Earlier to) {
-    return bundle.under(to.type, to.rules).map(earlier -> new SchemaDowngrade(bundle.current(to.type), earlier));
-}
+    /**
+     * Uses the oldest version that can carry the value. A fold needs a later one than its record's
+     * for a row that came from another input or partition.
+     */
+    byte[] encode(T value, RulesRange allowed) {
+        WriterSchema writer = writerSchema(value);
+        byte[] newest = write(value, writer);
+        for (int rules = allowed.oldest(); rules <= allowed.newest(); rules++) {
+            if (rules >= writer.since) {
+                return newest;
+            }
+            Optional<byte[]> earlier =
+                    downgrades
+                            .computeIfAbsent(new Earlier(value.getClass(), rules), this::downgrade)
+                            .flatMap(downgrade -> downgrade.apply(newest));
+            if (earlier.isPresent()) {
+                return earlier.get();
+            }
+        }
+        throw new RulesException(
+                "this %s needs rules version %d. Run 'cyxcloud upgrade --finalize' first"
+                        .formatted(writer.schema.getName(), writer.since));
+    }
 
-/** Encodes in the newest schema, for a temporary file or one that includes its schema. */
-public byte[] encodeNewest(T value) {
-    return write(value, writerSchema(value));
-}
+    private Optional<SchemaDowngrade> downgrade(Earlier to) {
+        return bundle.under(to.type, to.rules)
+                .map(earlier -> new SchemaDowngrade(bundle.current(to.type), earlier));
+    }
 
-private byte[] write(T value, WriterSchema writer) {
+    /** Encodes in the newest schema, for a temporary file or one that includes its schema. */
+    public byte[] encodeNewest(T value) {
+        return write(value, writerSchema(value));
+    }
+
+    private byte[] write(T value, WriterSchema writer) {
         Output out = new Output();
         out.write(MAGIC);
         out.write(writer.id >>> 24);
@@ -241,7 +248,7 @@ private byte[] write(T value, WriterSchema writer) {
 
     /** Returns the schema in which a value is encoded. */
     Schema schemaOf(byte[] encoded) {
-return bundle.byId(schemaId(encoded));
+        return bundle.byId(schemaId(encoded));
     }
 
     GenericRecord toAvro(T value) {
@@ -269,7 +276,10 @@ return bundle.byId(schemaId(encoded));
         Schema schema = bundle.current(of);
         var writer =
                 new WriterSchema(
-                        schema, SchemaBundle.idOf(schema), RecordMapper.mapping(of, schema), bundle.since(schema));
+                        schema,
+                        SchemaBundle.idOf(schema),
+                        RecordMapper.mapping(of, schema),
+                        bundle.since(schema));
         // This order lets a thread that finds the class find its id too.
         currentById.put(writer.id, writer.mapping);
         writerSchemaByClass.put(of, writer);

@@ -19,14 +19,18 @@ public final class RulesHeader {
     public static Headers add(Headers headers, int version) {
         return version == RulesRange.FIRST
                 ? headers
-                : headers.remove(NAME).add(NAME, ByteBuffer.allocate(Integer.BYTES).putInt(version).array());
+                : headers.remove(NAME)
+                        .add(NAME, ByteBuffer.allocate(Integer.BYTES).putInt(version).array());
     }
 
     /** Returns a record's version. That of a foreign record is the first. */
     public static int find(Headers headers, String topic, byte @Nullable [] value) {
         Header header = headers.lastHeader(NAME);
-        return header == null || header.value() == null || header.value().length != Integer.BYTES
-                        || value == null || !RecordMarker.isPresent(headers, topic, value)
+        return header == null
+                        || header.value() == null
+                        || header.value().length != Integer.BYTES
+                        || value == null
+                        || !RecordMarker.isPresent(headers, topic, value)
                 ? RulesRange.FIRST
                 : Math.max(RulesRange.FIRST, ByteBuffer.wrap(header.value()).getInt());
     }

@@ -34,8 +34,8 @@ public final class SchemaBundle {
 
     private static final int ID_BITS = 30;
 
-/** Begins the line of a schema that is written only from this rules version on. */
-private static final Pattern SINCE = Pattern.compile("\\{\"since\":(\\d+),");
+    /** Begins the line of a schema that is written only from this rules version on. */
+    private static final Pattern SINCE = Pattern.compile("\\{\"since\":(\\d+),");
 
     private final Map<Integer, Version> byId;
     private final Map<String, Schema> currentByName;
@@ -70,12 +70,15 @@ private static final Pattern SINCE = Pattern.compile("\\{\"since\":(\\d+),");
         Map<Integer, Version> byId = new LinkedHashMap<>();
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Schema> current = new HashMap<>();
-        for (String line : history.stream().sorted(Comparator.comparingInt(SchemaBundle::sinceOf)).toList()) {
-Matcher prefix = SINCE.matcher(line);
-Schema schema = new Schema.Parser().parse(prefix.lookingAt() ? prefix.replaceFirst("{") : line);
+        for (String line :
+                history.stream().sorted(Comparator.comparingInt(SchemaBundle::sinceOf)).toList()) {
+            Matcher prefix = SINCE.matcher(line);
+            Schema schema =
+                    new Schema.Parser().parse(prefix.lookingAt() ? prefix.replaceFirst("{") : line);
             String name = schema.getName();
             current.put(name, schema);
-            Version version = new Version(name, counts.merge(name, 1, Integer::sum), schema, sinceOf(line));
+            Version version =
+                    new Version(name, counts.merge(name, 1, Integer::sum), schema, sinceOf(line));
             Version other = byId.put(idOf(schema), version);
             if (other != null) {
                 throw new IllegalStateException(name + " and " + other.name + " share an id");
@@ -85,23 +88,25 @@ Schema schema = new Schema.Parser().parse(prefix.lookingAt() ? prefix.replaceFir
     }
 
     private static int sinceOf(String line) {
-Matcher prefix = SINCE.matcher(line);
-return prefix.lookingAt() ? Integer.parseInt(prefix.group(1)) : RulesRange.FIRST;
-}
+        Matcher prefix = SINCE.matcher(line);
+        return prefix.lookingAt() ? Integer.parseInt(prefix.group(1)) : RulesRange.FIRST;
+    }
 
-/** Returns the rules version that introduced a schema; the newest if it is not bundled. */
-int since(Schema schema) {
-Version version = byId.get(idOf(schema));
-return version == null ? RulesRange.SUPPORTED.newest() : version.since;
-}
+    /** Returns the rules version that introduced a schema; the newest if it is not bundled. */
+    int since(Schema schema) {
+        Version version = byId.get(idOf(schema));
+        return version == null ? RulesRange.SUPPORTED.newest() : version.since;
+    }
 
-/** Returns the schema that a rules version writes; empty if it lacks the record. */
-Optional<Schema> under(Class<?> type, int rules) {
-return versions().stream().filter(one -> one.name.equals(type.getSimpleName()) && one.since <= rules)
- .reduce((_, later) -> later).map(Version::schema);
-}
+    /** Returns the schema that a rules version writes; empty if it lacks the record. */
+    Optional<Schema> under(Class<?> type, int rules) {
+        return versions().stream()
+                .filter(one -> one.name.equals(type.getSimpleName()) && one.since <= rules)
+                .reduce((_, later) -> later)
+                .map(Version::schema);
+    }
 
-/** Returns the schemas of the event log. */
+    /** Returns the schemas of the event log. */
     public static SchemaBundle events() {
         return Holder.EVENTS;
     }

@@ -34,7 +34,9 @@ final class SchemaDowngrade {
     Optional<byte[]> apply(byte[] value) {
         try {
             byte[] earlier = down.apply(value);
-            return Arrays.equals(up.apply(earlier), value) ? Optional.of(earlier) : Optional.empty();
+            return Arrays.equals(up.apply(earlier), value)
+                    ? Optional.of(earlier)
+                    : Optional.empty();
         } catch (AvroTypeException _) {
             return Optional.empty(); // a new branch of a union
         } catch (IOException e) {
@@ -45,25 +47,32 @@ final class SchemaDowngrade {
     private static final class Conversion extends GenericDatumReader<Object> {
         private final byte[] header;
 
-/** Avro would otherwise resolve the schemas again on each virtual thread. */
-private @Nullable ResolvingDecoder resolver;
+        /** Avro would otherwise resolve the schemas again on each virtual thread. */
+        private @Nullable ResolvingDecoder resolver;
 
         Conversion(Schema from, Schema to) {
             super(from, to, DATA);
-            header = ByteBuffer.allocate(AvroCodec.HEADER_BYTES).put(AvroCodec.MAGIC).putInt(SchemaBundle.idOf(to)).array();
+            header =
+                    ByteBuffer.allocate(AvroCodec.HEADER_BYTES)
+                            .put(AvroCodec.MAGIC)
+                            .putInt(SchemaBundle.idOf(to))
+                            .array();
         }
 
-        
-
         synchronized byte[] apply(byte[] value) throws IOException {
-            ResolvingDecoder in = resolver != null ? resolver
-                    : DecoderFactory.get().resolvingDecoder(getSchema(), getExpected(), null);
+            ResolvingDecoder in =
+                    resolver != null
+                            ? resolver
+                            : DecoderFactory.get()
+                                    .resolvingDecoder(getSchema(), getExpected(), null);
             resolver = in;
             in.configure(AvroCodec.body(value));
             var out = new ByteArrayOutputStream();
             out.write(header);
             new GenericDatumWriter<>(getExpected())
-                    .write(read(null, getExpected(), in), EncoderFactory.get().directBinaryEncoder(out, null));
+                    .write(
+                            read(null, getExpected(), in),
+                            EncoderFactory.get().directBinaryEncoder(out, null));
             return out.toByteArray();
         }
 

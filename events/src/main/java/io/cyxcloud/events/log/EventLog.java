@@ -171,11 +171,11 @@ public final class EventLog implements AutoCloseable {
                             key,
                             bytes,
                             RecordMarker.of(topic.name(), bytes, headers));
-RulesHeader.add(record.headers(), RulesInEffect.cluster().newest());
-if (topic.equals(Topics.HEARTBEATS) || topic.equals(Topics.ROLE_REPORTS)) {
-String text = Announcement.ofThisProcess().text();
-record.headers().add(Announcement.HEADER, text.getBytes(StandardCharsets.UTF_8));
-}
+            RulesHeader.add(record.headers(), RulesInEffect.cluster().newest());
+            if (topic.equals(Topics.HEARTBEATS) || topic.equals(Topics.ROLE_REPORTS)) {
+                String text = Announcement.ofThisProcess().text();
+                record.headers().add(Announcement.HEADER, text.getBytes(StandardCharsets.UTF_8));
+            }
             var _ =
                     producer.send(
                             record,

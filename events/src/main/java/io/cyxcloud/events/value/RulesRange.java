@@ -22,7 +22,8 @@ public record RulesRange(int oldest, int newest) {
 
     public RulesRange {
         if (oldest < FIRST || newest < oldest) {
-            throw new IllegalArgumentException("invalid rules versions %d to %d".formatted(oldest, newest));
+            throw new IllegalArgumentException(
+                    "invalid rules versions %d to %d".formatted(oldest, newest));
         }
     }
 
@@ -41,14 +42,23 @@ public record RulesRange(int oldest, int newest) {
 
     /** Says why software with this range cannot use a subject, such as "the log". */
     public Optional<String> refusal(String subject, RulesRange needed) {
-        String text = "%s needs rules version %d, but this release of CyxCloud supports only %s. %s";
+        String text =
+                "%s needs rules version %d, but this release of CyxCloud supports only %s. %s";
         if (needed.newest > newest) {
-            return Optional.of(text.formatted(subject, needed.newest, this,
-                    "Install a newer release: a finalized upgrade cannot be rolled back"));
+            return Optional.of(
+                    text.formatted(
+                            subject,
+                            needed.newest,
+                            this,
+                            "Install a newer release: a finalized upgrade cannot be rolled back"));
         }
         if (needed.oldest < oldest) {
-            return Optional.of(text.formatted(subject, needed.oldest, this,
-                    "Use an earlier release first, and run its 'cyxcloud upgrade --finalize'"));
+            return Optional.of(
+                    text.formatted(
+                            subject,
+                            needed.oldest,
+                            this,
+                            "Use an earlier release first, and run its 'cyxcloud upgrade --finalize'"));
         }
         return Optional.empty();
     }

@@ -10,22 +10,37 @@ import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 
 class SchemaDowngradeTest {
-    private static final String OLD = """
+    private static final String OLD =
+            """
             {"type":"record","name":"Item","fields":[{"name":"tags","type":\
             {"type":"map","values":"long","avro.java.string":"String"}},{"name":"color","type":\
-            {"type":"enum","name":"Color","symbols":["RED"],"default":"RED"}}]}""";
-    private static final String NEW = SchemaHistoryTest.line(new Schema.Parser().parse(
-            OLD.replace("[\"RED\"", "[\"RED\",\"BLUE\"").replace("}]}", "},{\"name\":\"added\",\"type\":\"int\",\"default\":7}]}")), 2);
+            {"type":"enum","name":"Color","symbols":["RED"],"default":"RED"}}]}\
+            """;
+    private static final String NEW =
+            SchemaHistoryTest.line(
+                    new Schema.Parser()
+                            .parse(
+                                    OLD.replace("[\"RED\"", "[\"RED\",\"BLUE\"")
+                                            .replace(
+                                                    "}]}",
+                                                    "},{\"name\":\"added\",\"type\":\"int\",\"default\":7}]}")),
+                    2);
     private static final Map<String, Long> TAGS = Map.of("a", 1L, "p", 2L, "zz", 3L);
 
-    private final AvroCodec<Item> codec = new AvroCodec<>(Item.class, SchemaBundle.parse(List.of(NEW, OLD)));
+    private final AvroCodec<Item> codec =
+            new AvroCodec<>(Item.class, SchemaBundle.parse(List.of(NEW, OLD)));
 
-    public enum Color { RED, BLUE }
+    public enum Color {
+        RED,
+        BLUE
+    }
 
     public record Item(Map<String, Long> tags, Color color, int added) {}
 
     public interface Earlier {
-        enum Color { RED }
+        enum Color {
+            RED
+        }
 
         record Item(Map<String, Long> tags, Color color) {}
     }
@@ -37,16 +52,19 @@ class SchemaDowngradeTest {
         Item item = new Item(TAGS, Color.RED, 7);
         assertThat(codec.encode(item, RulesRange.of(1))).isEqualTo(expected);
         assertThat(codec.encode(item, new RulesRange(1, 2))).as("a replay").isEqualTo(expected);
-        assertThatThrownBy(() -> earlier.decode(codec.encode(item, RulesRange.of(2)))).isInstanceOf(UnknownSchemaException.class);
+        assertThatThrownBy(() -> earlier.decode(codec.encode(item, RulesRange.of(2))))
+                .isInstanceOf(UnknownSchemaException.class);
     }
 
     @Test
     void refusesANewFieldSymbolOrRecordUntilTheFinalization() {
         for (Item item : List.of(new Item(TAGS, Color.RED, 8), new Item(TAGS, Color.BLUE, 7))) {
-            assertThatThrownBy(() -> codec.encode(item, RulesRange.of(1))).hasMessageContaining("--finalize");
+            assertThatThrownBy(() -> codec.encode(item, RulesRange.of(1)))
+                    .hasMessageContaining("--finalize");
             assertThat(codec.decode(codec.encode(item, new RulesRange(1, 2)))).isEqualTo(item);
         }
         var ofNewRecord = new AvroCodec<>(Item.class, SchemaBundle.parse(List.of(NEW)));
-        assertThatThrownBy(() -> ofNewRecord.encode(new Item(TAGS, Color.RED, 7), RulesRange.of(1))).isInstanceOf(RulesException.class);
+        assertThatThrownBy(() -> ofNewRecord.encode(new Item(TAGS, Color.RED, 7), RulesRange.of(1)))
+                .isInstanceOf(RulesException.class);
     }
 }

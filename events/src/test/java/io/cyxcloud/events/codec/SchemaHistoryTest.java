@@ -46,7 +46,7 @@ class SchemaHistoryTest {
             // An id ignores documentation and annotations, so such a change replaces its line.
             Map<Integer, Schema> lines = new LinkedHashMap<>();
             SchemaBundle before = history();
-Stream.concat(before.schemas().stream(), current().values().stream())
+            Stream.concat(before.schemas().stream(), current().values().stream())
                     .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema));
             for (Path module : MODULES) {
                 Files.write(
@@ -118,10 +118,11 @@ Stream.concat(before.schemas().stream(), current().values().stream())
     }
 
     static String line(Schema schema, int since) {
-return (since == RulesRange.FIRST ? "{" : "{\"since\":" + since + ",") + schema.toString().substring(1);
-}
+        return (since == RulesRange.FIRST ? "{" : "{\"since\":" + since + ",")
+                + schema.toString().substring(1);
+    }
 
-private static List<String> incompatibilities(SchemaBundle bundle) {
+    private static List<String> incompatibilities(SchemaBundle bundle) {
         List<String> found = new ArrayList<>();
         for (Version reader : bundle.versions()) {
             for (Version writer : bundle.versions()) {

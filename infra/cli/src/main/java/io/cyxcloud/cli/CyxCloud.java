@@ -107,7 +107,8 @@ public final class CyxCloud {
                     SchemasCommand.class,
                     LogCommand.class,
                     RecoverCommand.class,
-                    DrillCommand.class, UpgradeCommand.class,
+                    DrillCommand.class,
+                    UpgradeCommand.class,
                     SalvageCommand.class,
                     BucketsCommand.class,
                     InitCommand.class,
@@ -324,7 +325,8 @@ public final class CyxCloud {
         boolean expected =
                 failure instanceof OperatorException
                         || failure instanceof ConfigException
-                        || failure instanceof LogGapException || failure instanceof RulesException
+                        || failure instanceof LogGapException
+                        || failure instanceof RulesException
                         || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "

@@ -71,7 +71,8 @@ public final class ClusterRoutes {
         return Stream.of(
                         own,
                         DiskRoutes.of(cluster),
-                        RebalanceRoutes.of(cluster), UpgradeRoutes.of(cluster),
+                        RebalanceRoutes.of(cluster),
+                        UpgradeRoutes.of(cluster),
                         MachineRoutes.of(cluster))
                 .flatMap(List::stream)
                 .toList();

@@ -19,8 +19,10 @@ public final class UpgradeApi {
     public record ClusterVersions(RulesRange rules, List<MemberVersion> members) {
         /** Returns the newest rules version that any member supports. */
         public int target() {
-            return members.stream().flatMap(member -> Stream.ofNullable(member.software()))
-                    .mapToInt(software -> software.supported().newest()).reduce(rules.newest(), Math::max);
+            return members.stream()
+                    .flatMap(member -> Stream.ofNullable(member.software()))
+                    .mapToInt(software -> software.supported().newest())
+                    .reduce(rules.newest(), Math::max);
         }
 
         /** Says which members prevent a finalization. */
@@ -31,7 +33,9 @@ public final class UpgradeApi {
                 if (member.software() == null) {
                     obstacles.add(member.name() + " does not respond: start it, or remove it");
                 } else if (member.software().supported().newest() < target) {
-                    obstacles.add("%s lacks rules version %d: upgrade it".formatted(member.name(), target));
+                    obstacles.add(
+                            "%s lacks rules version %d: upgrade it"
+                                    .formatted(member.name(), target));
                 }
             }
             return obstacles;
@@ -42,11 +46,21 @@ public final class UpgradeApi {
     public record Finalization(@Nullable Integer timeoutSeconds) {}
 
     public static final Endpoint<None, ClusterVersions> VERSIONS =
-            Endpoint.get("getVersions", "/upgrade", "admin:GetStatus", None.class, ClusterVersions.class,
+            Endpoint.get(
+                    "getVersions",
+                    "/upgrade",
+                    "admin:GetStatus",
+                    None.class,
+                    ClusterVersions.class,
                     "Return the rules version in effect, and what each member supports.");
 
     public static final Endpoint<Finalization, JobApi.Job> FINALIZE =
-            Endpoint.post("finalizeUpgrade", "/upgrade/finalize", "admin:FinalizeUpgrade", Finalization.class, JobApi.Job.class,
+            Endpoint.post(
+                    "finalizeUpgrade",
+                    "/upgrade/finalize",
+                    "admin:FinalizeUpgrade",
+                    Finalization.class,
+                    JobApi.Job.class,
                     "Start the newest rules version, after which no rollback is possible. Repeat it if the job fails.");
 
     private UpgradeApi() {}

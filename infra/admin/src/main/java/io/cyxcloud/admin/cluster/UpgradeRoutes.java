@@ -39,7 +39,8 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Implements {@link UpgradeApi}. Every step of a finalization may be repeated. Blocking. */
-record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) implements AutoCloseable {
+record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
+        implements AutoCloseable {
     /** No list has the separate roles, so one that has crashed counts for this long. */
     private static final Duration LOOKBACK = Duration.ofMinutes(1);
 
@@ -48,49 +49,72 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
 
     static List<Route<?, ?>> of(AdminCluster cluster) {
         return List.of(
-                Route.of(UpgradeApi.VERSIONS, (_, _) -> {
-                    try (UpgradeRoutes routes = open(cluster)) {
-                        return routes.survey();
-                    }
-                }),
-                Route.of(UpgradeApi.FINALIZE, (caller, request) -> {
-                    int seconds = Objects.requireNonNullElse(request.timeoutSeconds(), 3_600);
-                    if (seconds < 0) {
-                        throw AdminException.invalid("timeoutSeconds: expected 0 or more");
-                    }
-                    Jobs.Work work = progress -> {
-                        try (UpgradeRoutes routes = open(cluster)) {
-                            ClusterVersions done = routes.finish(Duration.ofSeconds(seconds), progress);
-                            return new Jobs.Outcome("rules version " + done.rules(), done);
-                        }
-                    };
-                    return Jobs.of(cluster).start(caller, UpgradeApi.FINALIZE, "Finalize the upgrade", work);
-                }));
+                Route.of(
+                        UpgradeApi.VERSIONS,
+                        (_, _) -> {
+                            try (UpgradeRoutes routes = open(cluster)) {
+                                return routes.survey();
+                            }
+                        }),
+                Route.of(
+                        UpgradeApi.FINALIZE,
+                        (caller, request) -> {
+                            int seconds =
+                                    Objects.requireNonNullElse(request.timeoutSeconds(), 3_600);
+                            if (seconds < 0) {
+                                throw AdminException.invalid("timeoutSeconds: expected 0 or more");
+                            }
+                            Jobs.Work work =
+                                    progress -> {
+                                        try (UpgradeRoutes routes = open(cluster)) {
+                                            ClusterVersions done =
+                                                    routes.finish(
+                                                            Duration.ofSeconds(seconds), progress);
+                                            return new Jobs.Outcome(
+                                                    "rules version " + done.rules(), done);
+                                        }
+                                    };
+                            return Jobs.of(cluster)
+                                    .start(
+                                            caller,
+                                            UpgradeApi.FINALIZE,
+                                            "Finalize the upgrade",
+                                            work);
+                        }));
     }
 
-    private static UpgradeRoutes open(AdminCluster cluster) throws IOException, InterruptedException {
+    private static UpgradeRoutes open(AdminCluster cluster)
+            throws IOException, InterruptedException {
         KafkaAccess kafka = cluster.context().kafka();
-        return new UpgradeRoutes(cluster, kafka, Admin.create(kafka.with(Map.of("client.id", "cyxcloud-upgrade"))));
+        return new UpgradeRoutes(
+                cluster, kafka, Admin.create(kafka.with(Map.of("client.id", "cyxcloud-upgrade"))));
     }
 
     /** Waits for new announcements, because a silent member may have been rolled back. */
     private ClusterVersions survey() throws IOException, InterruptedException {
         long sinceMs = System.currentTimeMillis() - LOOKBACK.toMillis();
-        var feed = new EventFeed(kafka, Map.of(Topics.HEARTBEATS, sinceMs, Topics.ROLE_REPORTS, sinceMs));
+        var feed =
+                new EventFeed(
+                        kafka, Map.of(Topics.HEARTBEATS, sinceMs, Topics.ROLE_REPORTS, sinceMs));
         try {
             Announcements earlier = new Announcements();
             feed.drain(earlier);
             Set<String> expected = members(earlier.since(0).keySet());
             Announcements fresh = new Announcements();
-            long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RolesFold.REPORT_AGE_MS_MAX);
-            while (!fresh.since(0).keySet().containsAll(expected) && System.nanoTime() - endNs < 0) {
+            long endNs =
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RolesFold.REPORT_AGE_MS_MAX);
+            while (!fresh.since(0).keySet().containsAll(expected)
+                    && System.nanoTime() - endNs < 0) {
                 Thread.sleep(POLL_INTERVAL);
                 feed.drain(fresh);
             }
             Map<String, Announcement> heard = fresh.since(0);
             expected.addAll(members(heard.keySet()));
-            return new ClusterVersions(new ClusterRules(admin).read(),
-                    expected.stream().map(name -> new MemberVersion(name, heard.get(name))).toList());
+            return new ClusterVersions(
+                    new ClusterRules(admin).read(),
+                    expected.stream()
+                            .map(name -> new MemberVersion(name, heard.get(name)))
+                            .toList());
         } finally {
             feed.closeIdle();
         }
@@ -99,7 +123,8 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
     /** Adds the registered members. A machine speaks for its disks, which may have failed. */
     private Set<String> members(Set<String> heard) throws IOException, InterruptedException {
         Set<String> names = new TreeSet<>(heard);
-        ClusterLog.of(cluster).map().disks().stream().filter(disk -> disk.health() != DiskHealth.OFFLINE)
+        ClusterLog.of(cluster).map().disks().stream()
+                .filter(disk -> disk.health() != DiskHealth.OFFLINE)
                 .forEach(disk -> names.add(disk.id().value()));
         if (cluster.server().isPresent()) {
             Roster roster = RosterFile.read(cluster.server().get().rosterFile());
@@ -112,11 +137,13 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
         return names;
     }
 
-    private ClusterVersions finish(Duration timeout, Jobs.Progress progress) throws IOException, InterruptedException {
+    private ClusterVersions finish(Duration timeout, Jobs.Progress progress)
+            throws IOException, InterruptedException {
         long endNs = System.nanoTime() + timeout.toNanos();
         ClusterVersions versions = survey();
         if (!versions.obstacles().isEmpty()) {
-            throw AdminException.conflict("cannot finalize: " + String.join("; ", versions.obstacles()));
+            throw AdminException.conflict(
+                    "cannot finalize: " + String.join("; ", versions.obstacles()));
         }
         int target = versions.target();
         if (versions.rules().oldest() == target) {
@@ -127,8 +154,10 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
         raiseKafka(target, true);
         new ClusterRules(admin).write(both, cluster.config().kafka());
         ClusterRules.adopt(both);
-        progress.print("rules version %d has started; a rollback is no longer possible".formatted(target));
-        while (!versions.members().stream().map(MemberVersion::software)
+        progress.print(
+                "rules version %d has started; a rollback is no longer possible".formatted(target));
+        while (!versions.members().stream()
+                .map(MemberVersion::software)
                 .allMatch(software -> software != null && software.inUse().newest() >= target)) {
             if (System.nanoTime() - endNs >= 0) {
                 throw AdminException.unavailable(
@@ -140,7 +169,12 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
         switchIdlePartitions();
         progress.print("writing two checkpoints");
         try (CheckpointClient client = new CheckpointClient(kafka)) {
-            var _ = client.request(true, Duration.ofNanos(Math.max(0, endNs - System.nanoTime())), _ -> {}, client::status);
+            var _ =
+                    client.request(
+                            true,
+                            Duration.ofNanos(Math.max(0, endNs - System.nanoTime())),
+                            _ -> {},
+                            client::status);
         }
         new ClusterRules(admin).write(RulesRange.of(target), cluster.config().kafka());
         return new ClusterVersions(RulesRange.of(target), versions.members());
@@ -149,7 +183,13 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
     /** Padding has the new version too. The folds pass it on to their derived input. */
     private void switchIdlePartitions() throws IOException, InterruptedException {
         EventLog log = cluster.context().foregroundLog();
-        for (Topic<?> topic : List.of(Topics.BUCKET_COMMANDS, Topics.IDENTITY_COMMANDS, Topics.OBJECT_COMMANDS, Topics.PLACEMENTS, Topics.SHARD_EVENTS)) {
+        for (Topic<?> topic :
+                List.of(
+                        Topics.BUCKET_COMMANDS,
+                        Topics.IDENTITY_COMMANDS,
+                        Topics.OBJECT_COMMANDS,
+                        Topics.PLACEMENTS,
+                        Topics.SHARD_EVENTS)) {
             for (int partition = 0; partition < log.partitionCount(topic); partition++) {
                 try {
                     var _ = log.appendPadding(topic, partition).get();
@@ -165,8 +205,11 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin) imple
         short level = RulesRange.kafkaLevel(rules);
         if (hasBundledBrokers()) {
             var update = new FeatureUpdate(level, FeatureUpdate.UpgradeType.UPGRADE);
-            AdminFutures.get(admin.updateFeatures(Map.of(KAFKA_FEATURE, update),
-                    new UpdateFeaturesOptions().validateOnly(validateOnly)).all());
+            AdminFutures.get(
+                    admin.updateFeatures(
+                                    Map.of(KAFKA_FEATURE, update),
+                                    new UpdateFeaturesOptions().validateOnly(validateOnly))
+                            .all());
         }
     }
 

@@ -41,7 +41,10 @@ public final class Announcements implements EventFeed.Sink {
 
     /** Returns the next step of an unfinished upgrade; empty if there is none. */
     public static String notice(Collection<Announcement> all) {
-        RulesRange inUse = all.stream().map(Announcement::inUse).reduce(RulesRange.of(RulesRange.FIRST), RulesRange::max);
+        RulesRange inUse =
+                all.stream()
+                        .map(Announcement::inUse)
+                        .reduce(RulesRange.of(RulesRange.FIRST), RulesRange::max);
         var newest = all.stream().mapToInt(one -> one.supported().newest()).summaryStatistics();
         if (newest.getMax() <= inUse.oldest()) {
             return "";

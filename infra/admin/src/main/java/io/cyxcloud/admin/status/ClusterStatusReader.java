@@ -113,7 +113,8 @@ public final class ClusterStatusReader implements AutoCloseable {
             long failed,
             IntegrityState integrity,
             PurgeState purges,
-            HealthVerdict roles, String upgrade) {
+            HealthVerdict roles,
+            String upgrade) {
         static final Folded NONE =
                 new Folded(
                         List.of(),
@@ -121,7 +122,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                         0,
                         IntegrityState.INITIAL,
                         PurgeState.INITIAL,
-                        HealthVerdict.HEALTHY, "");
+                        HealthVerdict.HEALTHY,
+                        "");
     }
 
     record Count(List<ChunkCount> chunks, boolean recounting, long atMs, ClusterMap layout) {
@@ -335,7 +337,8 @@ public final class ClusterStatusReader implements AutoCloseable {
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
                 HealthVerdict.of(unknown, faults),
-                roles, folded.upgrade());
+                roles,
+                folded.upgrade());
     }
 
     /** Returns the S3 traffic up to the last {@link #read}. */
@@ -477,7 +480,7 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final class Folds {
         private final RepairsFold repairs = new RepairsFold();
         private final RolesFold roles = new RolesFold();
-private final Announcements software = new Announcements();
+        private final Announcements software = new Announcements();
         private IntegrityState integrity = IntegrityState.INITIAL;
         private PurgeState purges = PurgeState.INITIAL;
 
@@ -492,11 +495,13 @@ private final Announcements software = new Announcements();
                     repairs.failedInMinute(nowMs),
                     integrity,
                     purges,
-                    roles.caughtUp(startMs), Announcements.notice(software.since(startMs - RolesFold.REPORT_AGE_MS_MAX).values()));
+                    roles.caughtUp(startMs),
+                    Announcements.notice(
+                            software.since(startMs - RolesFold.REPORT_AGE_MS_MAX).values()));
         }
 
         private void accept(EventFeed.Entry entry) {
-software.accept(entry);
+            software.accept(entry);
             switch (entry.value()) {
                 case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
                 case RoleReport report -> {

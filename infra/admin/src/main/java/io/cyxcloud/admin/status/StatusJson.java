@@ -35,9 +35,9 @@ public final class StatusJson {
         ObjectNode json = of(status.verdict());
         json.put("atMs", status.atMs());
         json.put("epoch", status.map().epoch());
-if (!status.upgrade().isEmpty()) {
-json.put("upgrade", status.upgrade());
-}
+        if (!status.upgrade().isEmpty()) {
+            json.put("upgrade", status.upgrade());
+        }
         json.set("disks", of(status.disks()));
         json.putObject("capacity")
                 .put("usedBytes", status.usedBytes())

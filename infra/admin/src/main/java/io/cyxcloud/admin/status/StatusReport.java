@@ -43,9 +43,9 @@ public final class StatusReport {
         }
         disks(out, status.isStale() ? "last known" : "disks", status.disks());
         if (!status.upgrade().isEmpty()) {
-line(out, "upgrade", status.upgrade());
-}
-List<String> protection = status.summary();
+            line(out, "upgrade", status.upgrade());
+        }
+        List<String> protection = status.summary();
         for (int i = 0; i < protection.size(); i++) {
             line(out, i == 0 ? "protection" : "", protection.get(i));
         }

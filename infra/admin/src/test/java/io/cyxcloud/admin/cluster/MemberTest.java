@@ -76,7 +76,8 @@ class MemberTest {
                                 joining(number)
                                         .withDisk(disk(1, 0))
                                         .withDisk(disk(2, DiskEntry.NO_LOG_SLOT)))
-                        .toList(), RulesRange.SUPPORTED);
+                        .toList(),
+                RulesRange.SUPPORTED);
     }
 
     private static MachineEntry joining(int number) {

@@ -19,10 +19,18 @@ class UpgradeApiTest {
 
     @Test
     void oldAndSilentMembersPreventAFinalization() throws IOException {
-        var members = List.of(new MemberVersion("m1", NEW), new MemberVersion("m2", OLD), new MemberVersion("m3", null));
+        var members =
+                List.of(
+                        new MemberVersion("m1", NEW),
+                        new MemberVersion("m2", OLD),
+                        new MemberVersion("m3", null));
         var versions = new ClusterVersions(RulesRange.of(1), members);
-        assertThat(versions.obstacles()).containsExactly("m2 lacks rules version 2: upgrade it", "m3 does not respond: start it, or remove it");
-        assertThat(new ClusterVersions(RulesRange.of(1), members.subList(0, 1)).obstacles()).isEmpty();
+        assertThat(versions.obstacles())
+                .containsExactly(
+                        "m2 lacks rules version 2: upgrade it",
+                        "m3 does not respond: start it, or remove it");
+        assertThat(new ClusterVersions(RulesRange.of(1), members.subList(0, 1)).obstacles())
+                .isEmpty();
         byte[] json = Documents.toJson(versions).toString().getBytes(StandardCharsets.UTF_8);
         assertThat(Documents.fromResponse(ClusterVersions.class, json)).isEqualTo(versions);
     }

@@ -68,7 +68,8 @@ class StatusReportTest {
                         null,
                         List.of(),
                         HealthVerdict.of(List.of(), List.of()),
-                        HealthVerdict.HEALTHY, "");
+                        HealthVerdict.HEALTHY,
+                        "");
         assertThat(StatusReport.text(status))
                 .contains("and 3 more that are not healthy")
                 .contains("backlog     drain: 2.0 KiB, 32 s to go", "garbage: unknown")

@@ -23,18 +23,30 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Shows and finalizes an upgrade. */
-@Command(name = "upgrade", description = "Show the members' versions, or finalize an upgrade.",
-        footer = {"First restart one machine at a time with the new release. You can roll back in the same way until you finalize.",
-            "Examples:", "  cyxcloud upgrade", "  cyxcloud upgrade --finalize"})
+@Command(
+        name = "upgrade",
+        description = "Show the members' versions, or finalize an upgrade.",
+        footer = {
+            "First restart one machine at a time with the new release. You can roll back in the same way until you finalize.",
+            "Examples:",
+            "  cyxcloud upgrade",
+            "  cyxcloud upgrade --finalize"
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class UpgradeCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private AdminOptions options;
 
-    @Option(names = "--finalize", description = "Start the newest rules. This cannot be undone. If it is interrupted, run it again.")
+    @Option(
+            names = "--finalize",
+            description =
+                    "Start the newest rules. This cannot be undone. If it is interrupted, run it again.")
     private boolean finalizes;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long --finalize waits (default: 3600).")
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long --finalize waits (default: 3600).")
     private @Nullable Integer timeoutSeconds;
 
     @Option(names = "--json", description = "Print a JSON object.")
@@ -46,10 +58,17 @@ public final class UpgradeCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--timeout needs --finalize");
         }
         try (AdminClient client = options.open("upgrade")) {
-            ClusterVersions versions = finalizes
-                    ? AdminJobs.run(client, UpgradeApi.FINALIZE, new UpgradeApi.Finalization(timeoutSeconds), ClusterVersions.class,
-                            output -> output.lines().forEach(line -> Terminal.note(spec, line)))
-                    : client.call(UpgradeApi.VERSIONS, new None());
+            ClusterVersions versions =
+                    finalizes
+                            ? AdminJobs.run(
+                                    client,
+                                    UpgradeApi.FINALIZE,
+                                    new UpgradeApi.Finalization(timeoutSeconds),
+                                    ClusterVersions.class,
+                                    output ->
+                                            output.lines()
+                                                    .forEach(line -> Terminal.note(spec, line)))
+                            : client.call(UpgradeApi.VERSIONS, new None());
             Terminal.print(spec, json ? Documents.toJson(versions).toString() : text(versions));
         }
         return 0;
@@ -61,14 +80,18 @@ public final class UpgradeCommand implements Callable<Integer> {
         for (UpgradeApi.MemberVersion member : versions.members()) {
             Announcement software = member.software();
             if (software != null) {
-                lines.add("  %s: release %s, supports %s".formatted(member.name(), software.release(), software.supported()));
+                lines.add(
+                        "  %s: release %s, supports %s"
+                                .formatted(
+                                        member.name(), software.release(), software.supported()));
             }
         }
         lines.addAll(versions.obstacles());
         if (versions.obstacles().isEmpty()) {
-            lines.add(versions.rules().oldest() == versions.target()
-                    ? "Nothing is left to finalize."
-                    : "To finish the upgrade, run 'cyxcloud upgrade --finalize'.");
+            lines.add(
+                    versions.rules().oldest() == versions.target()
+                            ? "Nothing is left to finalize."
+                            : "To finish the upgrade, run 'cyxcloud upgrade --finalize'.");
         }
         return lines.stream().map(Terminal::escape).collect(Collectors.joining("\n"));
     }

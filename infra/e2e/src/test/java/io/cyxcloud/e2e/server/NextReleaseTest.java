@@ -48,8 +48,11 @@ public class NextReleaseTest {
             List<Integer> log = List.of(OLD, OLD, NEW, OLD);
             List<?> upgraded = (List<?>) fold.invoke(null, log);
             assertThat(upgraded.subList(0, 2)).isEqualTo(original);
-            assertThat(upgraded.subList(2, 4)).allMatch(result -> result.toString().startsWith("BucketRejected"));
-            assertThat(fold.invoke(null, log)).as("a replay after the finalization").isEqualTo(upgraded);
+            assertThat(upgraded.subList(2, 4))
+                    .allMatch(result -> result.toString().startsWith("BucketRejected"));
+            assertThat(fold.invoke(null, log))
+                    .as("a replay after the finalization")
+                    .isEqualTo(upgraded);
         } finally {
             Thread.currentThread().setContextClassLoader(own);
         }
@@ -59,17 +62,36 @@ public class NextReleaseTest {
     public static List<String> fold(List<Integer> versions) throws Exception {
         var served = new ServedPartitions();
         var limits = new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});
-        var processor = PlacementTopology.processor(AggregateKind.BUCKETS, served, limits, SourceSeek.UNSUPPORTED);
+        var processor =
+                PlacementTopology.processor(
+                        AggregateKind.BUCKETS, served, limits, SourceSeek.UNSUPPORTED);
         var task = new InMemoryTask(processor, AggregateKind.BUCKETS.store(), 0, null);
         List<String> results = new ArrayList<>();
         for (int offset = 0; offset < versions.size(); offset++) {
             var id = new UUID(1, offset);
-            var create = new CreateBucket(new CommandId(id), NextRelease.REFUSED_PREFIX + offset, new BucketId(id), "owner", "", 1);
-            List<byte[]> events = task.process(Topics.BUCKET_COMMANDS, new byte[1], AvroCodec.strict(BucketCommand.class).encode(create), 1,
-                    RulesHeader.add(new RecordHeaders(), versions.get(offset)).toArray());
+            var create =
+                    new CreateBucket(
+                            new CommandId(id),
+                            NextRelease.REFUSED_PREFIX + offset,
+                            new BucketId(id),
+                            "owner",
+                            "",
+                            1);
+            List<byte[]> events =
+                    task.process(
+                            Topics.BUCKET_COMMANDS,
+                            new byte[1],
+                            AvroCodec.strict(BucketCommand.class).encode(create),
+                            1,
+                            RulesHeader.add(new RecordHeaders(), versions.get(offset)).toArray());
             var reply = served.bucket(0).open().outcome(offset, create.commandId()).orElseThrow();
-            var rows = served.digests(MetadataTable.BUCKETS, 0).take(System.nanoTime() + TestServer.WAIT_MAX.toNanos());
-            results.add(reply.getClass().getSimpleName() + events.stream().map(HexFormat.of()::formatHex).toList() + rows);
+            var rows =
+                    served.digests(MetadataTable.BUCKETS, 0)
+                            .take(System.nanoTime() + TestServer.WAIT_MAX.toNanos());
+            results.add(
+                    reply.getClass().getSimpleName()
+                            + events.stream().map(HexFormat.of()::formatHex).toList()
+                            + rows);
         }
         return results;
     }

@@ -112,7 +112,7 @@ final class ServerCluster implements AutoCloseable {
     private @Nullable VerifiedLoad load;
     private String lastWait = "";
     private boolean finished;
-private @Nullable Path launcher;
+    private @Nullable Path launcher;
     private int sampleSize = Integer.MAX_VALUE;
 
     /** Creates a cluster on plain directories, whose background work starts early. */
@@ -135,11 +135,11 @@ private @Nullable Path launcher;
     }
 
     /** Applies {@link TestServer#install} to the machines that are added from now on. */
-void install(@Nullable Path other) {
-launcher = other;
-}
+    void install(@Nullable Path other) {
+        launcher = other;
+    }
 
-List<Machine> machines() {
+    List<Machine> machines() {
         return List.copyOf(machines);
     }
 
@@ -430,7 +430,7 @@ List<Machine> machines() {
             throws IOException {
         Machine machine = new Machine(wrapper, javaFlags);
         machines.add(machine);
-machine.server.install(launcher);
+        machine.server.install(launcher);
         machine.server.addDisks(diskCount);
         if (onImages) {
             for (Path disk : machine.server.disks()) {

@@ -37,7 +37,7 @@ class UpgradeIT {
     private static final int DISKS_PER_MACHINE = 2;
 
     @TempDir private Path directory;
-private final List<Throwable> failedRequests = new ArrayList<>();
+    private final List<Throwable> failedRequests = new ArrayList<>();
 
     private interface Step {
         void run() throws Exception;
@@ -45,7 +45,8 @@ private final List<Throwable> failedRequests = new ArrayList<>();
 
     @Test
     void serversUnderLoadUpgradeRollBackAndFinalize() throws Exception {
-        Path old = Optional.ofNullable(System.getProperty("upgrade.from")).map(Path::of).orElse(null);
+        Path old =
+                Optional.ofNullable(System.getProperty("upgrade.from")).map(Path::of).orElse(null);
         Path next = NextRelease.install(directory.resolve("next"));
         try (ServerCluster cluster = new ServerCluster(directory)) {
             cluster.install(old);
@@ -58,22 +59,36 @@ private final List<Throwable> failedRequests = new ArrayList<>();
             TestServer server = first.server();
 
             restart(cluster, next, first);
-            assertThat(server.run("upgrade", "--finalize").errors()).contains("m2 lacks", "m3 lacks");
+            assertThat(server.run("upgrade", "--finalize").errors())
+                    .contains("m2 lacks", "m3 lacks");
             restart(cluster, next, second, third);
             create(first, "before-rollback");
             restart(cluster, old, first, second, third);
             restart(cluster, next, first, second, third);
             create(first, "before-finalization");
-            var _ = cluster.awaitStatus(status -> assertThat(status.path("upgrade").asText()).contains("awaits finalization"));
+            var _ =
+                    cluster.awaitStatus(status ->
+                            assertThat(status.path("upgrade").asText())
+                                    .contains("awaits finalization"));
 
             // The timeout interrupts it before the truncation, so the replay spans both versions.
-            withoutFailure(first, () ->
-                    assertThat(server.run("upgrade", "--finalize", "--timeout=0").errors()).contains("has started", "again"));
-            await().atMost(TestServer.WAIT_MAX).untilAsserted(() ->
-                    assertThatThrownBy(() -> create(first, UUID.randomUUID().toString())).hasMessageContaining("Status Code: 400"));
+            withoutFailure(
+                    first,
+                    () ->
+                            assertThat(server.run("upgrade", "--finalize", "--timeout=0").errors())
+                                    .contains("has started", "again"));
+            await().atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> create(first, UUID.randomUUID().toString()))
+                                    .hasMessageContaining("Status Code: 400"));
             requireEqualReplay(server, "whole");
-            withoutFailure(first, () ->
-                    assertThat(server.output("upgrade", "--finalize")).contains("version " + NextRelease.RULES + " is in effect", "Nothing is left"));
+            withoutFailure(
+                    first,
+                    () ->
+                            assertThat(server.output("upgrade", "--finalize"))
+                                    .contains(
+                                            "version " + NextRelease.RULES + " is in effect",
+                                            "Nothing is left"));
             var _ = cluster.awaitStatus(status -> assertThat(status.has("upgrade")).isFalse());
             requireEqualReplay(server, "from-checkpoint");
             cluster.finish();
@@ -85,64 +100,82 @@ private final List<Throwable> failedRequests = new ArrayList<>();
             third.start();
             for (Machine refused : List.of(third, cluster.join(1))) {
                 assertThat(refused.server().awaitExitCode()).isOne();
-                assertThat(refused.server().output()).contains("needs rules version " + NextRelease.RULES);
+                assertThat(refused.server().output())
+                        .contains("needs rules version " + NextRelease.RULES);
             }
             assertThat(modificationTimes(third)).isEqualTo(before);
-assertThat(failedRequests).isEmpty();
+            assertThat(failedRequests).isEmpty();
         }
     }
 
-    private void restart(ServerCluster cluster, @Nullable Path launcher, Machine... machines) throws Exception {
+    private void restart(ServerCluster cluster, @Nullable Path launcher, Machine... machines)
+            throws Exception {
         for (Machine machine : machines) {
             cluster.withdraw(machine);
-            withoutFailure(cluster.serving().getFirst(), () -> {
-                machine.server().stop();
-                machine.server().install(launcher);
-                machine.start();
-                new HealthChecks(cluster).admitWhenReady(machine);
-            });
+            withoutFailure(
+                    cluster.serving().getFirst(),
+                    () -> {
+                        machine.server().stop();
+                        machine.server().install(launcher);
+                        machine.start();
+                        new HealthChecks(cluster).admitWhenReady(machine);
+                    });
         }
     }
 
     /** Runs a step beside a client that, unlike the cluster's load, has only the SDK's retries. */
     private void withoutFailure(Machine gateway, Step step) throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
-        try (TestBucketClient s3 = TestServer.client(gateway.endpoint(), "sdk-" + UUID.randomUUID(), SDK_ATTEMPTS);
+        try (TestBucketClient s3 =
+                        TestServer.client(
+                                gateway.endpoint(), "sdk-" + UUID.randomUUID(), SDK_ATTEMPTS);
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             s3.createBucket();
             AtomicInteger count = new AtomicInteger();
-            Future<?> client = threads.submit(() ->
-                    await().forever().dontCatchUncaughtExceptions().until(() -> {
-                        String key = "key-" + count.incrementAndGet();
-                        byte[] content = TestBucketClient.content(key, count.get() % 2 == 0 ? 100 : 200_000);
-                        s3.put(key, content);
-                        assertThat(s3.get(key)).isEqualTo(content);
-                        return isDone.get();
-                    }));
+            Future<?> client =
+                    threads.submit(() ->
+                            await().forever()
+                                    .dontCatchUncaughtExceptions()
+                                    .until(() -> {
+                                        String key = "key-" + count.incrementAndGet();
+                                        byte[] content =
+                                                TestBucketClient.content(
+                                                        key, count.get() % 2 == 0 ? 100 : 200_000);
+                                        s3.put(key, content);
+                                        assertThat(s3.get(key)).isEqualTo(content);
+                                        return isDone.get();
+                                    }));
             try {
                 step.run();
             } finally {
                 isDone.set(true);
             }
             try {
-client.get();
-} catch (ExecutionException e) {
-TestServer.report("a request has failed: " + e);
-failedRequests.add(e);
-}
+                client.get();
+            } catch (ExecutionException e) {
+                TestServer.report("a request has failed: " + e);
+                failedRequests.add(e);
+            }
         }
     }
 
     private static void create(Machine gateway, String suffix) {
-        try (TestBucketClient s3 = TestServer.client(gateway.endpoint(), NextRelease.REFUSED_PREFIX + suffix, SDK_ATTEMPTS)) {
+        try (TestBucketClient s3 =
+                TestServer.client(
+                        gateway.endpoint(), NextRelease.REFUSED_PREFIX + suffix, SDK_ATTEMPTS)) {
             s3.createBucket();
         }
     }
 
     /** Equal rows mean that the replay has accepted and refused the same commands. */
     private void requireEqualReplay(TestServer server, String name) throws Exception {
-        Path digests = Files.writeString(directory.resolve(name + ".json"), server.output("log", "digest", "--json"));
-        var _ = server.output("log", "replay", "--to=" + digests, "--into=" + directory.resolve(name));
+        Path digests =
+                Files.writeString(
+                        directory.resolve(name + ".json"),
+                        server.output("log", "digest", "--json"));
+        var _ =
+                server.output(
+                        "log", "replay", "--to=" + digests, "--into=" + directory.resolve(name));
         TestServer.report("the replay is equal: " + name);
     }
 

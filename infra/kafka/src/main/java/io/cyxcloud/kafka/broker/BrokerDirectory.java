@@ -252,7 +252,9 @@ public record BrokerDirectory(Path path) {
                 .addDirectory(staging)
                 .setMetadataLogDirectory(staging)
                 .setControllerListenerName(BrokerServer.CONTROLLER_LISTENER)
-                .setReleaseVersion(MetadataVersion.fromFeatureLevel(RulesRange.kafkaLevel(RulesInEffect.current())))
+                .setReleaseVersion(
+                        MetadataVersion.fromFeatureLevel(
+                                RulesRange.kafkaLevel(RulesInEffect.current())))
                 .setIgnoreFormatted(true)
                 .setPrintStream(new PrintStream(PrintStream.nullOutputStream()));
     }

@@ -30,7 +30,7 @@ public record Roster(UUID cluster, CurrentLog log, List<MachineEntry> machines, 
     public Roster {
         requireNonNull(cluster, "cluster");
         requireNonNull(log, "log");
-rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
+        rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
         machines = machines.stream().sorted(Comparator.comparingInt(MachineEntry::number)).toList();
         if (machines.stream().map(MachineEntry::number).distinct().count() < machines.size()) {
             throw new IllegalArgumentException("a machine number is listed twice");
@@ -39,7 +39,11 @@ rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
 
     /** Returns the roster of a new cluster. */
     public static Roster of(UUID cluster, MachineEntry first) {
-        return new Roster(cluster, CurrentLog.NONE, List.of(first), RulesRange.of(RulesRange.SUPPORTED.newest()));
+        return new Roster(
+                cluster,
+                CurrentLog.NONE,
+                List.of(first),
+                RulesRange.of(RulesRange.SUPPORTED.newest()));
     }
 
     /** Returns the first eight hexadecimal digits of the cluster id. */
@@ -128,7 +132,9 @@ rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
                 log,
                 Stream.concat(
                                 machines.stream().filter(one -> one.number() != machine.number()),
-                                Stream.of(machine)).toList(), rules);
+                                Stream.of(machine))
+                        .toList(),
+                rules);
     }
 
     /** Changes a machine, if there is one with this number. */
@@ -138,13 +144,14 @@ rules = Objects.requireNonNullElse(rules, RulesRange.of(RulesRange.FIRST));
 
     /** Returns the roster with a new log, which replaces the present one. */
     public Roster withNewLog(String kafkaClusterId) {
-        return new Roster(cluster, new CurrentLog(log.number() + 1, kafkaClusterId), machines, rules);
-}
+        return new Roster(
+                cluster, new CurrentLog(log.number() + 1, kafkaClusterId), machines, rules);
+    }
 
-/** Returns the roster with these rules versions, unless it has later ones. */
-public Roster withRules(RulesRange needed) {
-return new Roster(cluster, log, machines, rules.max(needed));
-}
+    /** Returns the roster with these rules versions, unless it has later ones. */
+    public Roster withRules(RulesRange needed) {
+        return new Roster(cluster, log, machines, rules.max(needed));
+    }
 
     /**
      * Combines two copies. The result does not depend on their order.
@@ -161,6 +168,7 @@ return new Roster(cluster, log, machines, rules.max(needed));
         Map<Integer, MachineEntry> all = new TreeMap<>();
         Stream.concat(machines.stream(), other.machines.stream())
                 .forEach(machine -> all.merge(machine.number(), machine, MachineEntry::merge));
-        return new Roster(cluster, log.max(other.log), List.copyOf(all.values()), rules.max(other.rules));
+        return new Roster(
+                cluster, log.max(other.log), List.copyOf(all.values()), rules.max(other.rules));
     }
 }

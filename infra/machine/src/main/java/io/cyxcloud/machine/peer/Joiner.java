@@ -129,7 +129,8 @@ public final class Joiner {
         int foreignCount = 0;
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
-            JoinRequest request = new JoinRequest(token.secret(), applicant.apply(address), RulesRange.SUPPORTED);
+            JoinRequest request =
+                    new JoinRequest(token.secret(), applicant.apply(address), RulesRange.SUPPORTED);
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

@@ -99,9 +99,11 @@ final class PeerRoutes {
         String digest = JoinToken.digest(request.secret());
         Applicant applicant = request.applicant();
         var _ = OwnAddress.parse(applicant.address());
-request.supported().refusal("the cluster", roster.current().rules()).ifPresent(reason -> {
-throw new OperatorException(reason);
-});
+        request.supported()
+                .refusal("the cluster", roster.current().rules())
+                .ifPresent(reason -> {
+                    throw new OperatorException(reason);
+                });
         UnaryOperator<SharedState> admit =
                 state -> state.admit(digest, applicant, roster.current(), clock.millis());
         // A caller without a valid secret must not cause a vote. A repeated join needs none, and

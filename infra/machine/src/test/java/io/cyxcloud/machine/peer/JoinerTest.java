@@ -62,7 +62,8 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1), RulesRange.SUPPORTED);
+                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1),
+                        RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");
 
@@ -74,16 +75,16 @@ class JoinerTest {
 
     @Test
     void aReleaseWithoutTheClustersRulesIsNotAdmitted() throws Exception {
-TestMachine first = machine().found();
-String token = first.invite();
-var _ = first.store().update(roster -> roster.withRules(RulesRange.of(99)));
-Ledger before = first.files().ledger();
-assertThatThrownBy(() -> machine().join(token)).hasMessageContaining("rules version 99");
-assertThat(first.files().ledger()).isEqualTo(before);
-}
+        TestMachine first = machine().found();
+        String token = first.invite();
+        var _ = first.store().update(roster -> roster.withRules(RulesRange.of(99)));
+        Ledger before = first.files().ledger();
+        assertThatThrownBy(() -> machine().join(token)).hasMessageContaining("rules version 99");
+        assertThat(first.files().ledger()).isEqualTo(before);
+    }
 
-@Test
-void idleConnectionsDoNotKeepCallersOut() throws Exception {
+    @Test
+    void idleConnectionsDoNotKeepCallersOut() throws Exception {
         TestMachine first = machine().found();
         List<Socket> idle = new ArrayList<>();
         try {

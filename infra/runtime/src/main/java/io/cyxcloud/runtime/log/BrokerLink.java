@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -128,14 +129,20 @@ public final class BrokerLink implements AutoCloseable {
             if (!missing.isEmpty()) {
                 awaitBrokers(config.replicationFactor());
             }
-if (missing.size() == Topics.ALL.size()) {
-new ClusterRules(admin).write(RulesRange.of(RulesRange.SUPPORTED.newest()), config);
-}
+
             List<NewTopic> newTopics =
                     Topics.ALL.stream()
                             .filter(topic -> missing.contains(topic.name()))
                             .map(topic -> TopicDefinition.of(topic, config))
                             .toList();
+            int newest = RulesRange.SUPPORTED.newest();
+            if (missing.size() == Topics.ALL.size() && newest > RulesRange.FIRST) {
+                // The controller confirms that the log is new: an outdated list must not finalize
+                // one.
+                var check = new CreateTopicsOptions().validateOnly(true);
+                AdminFutures.get(admin.createTopics(newTopics, check).all());
+                new ClusterRules(admin).write(RulesRange.of(newest), config);
+            }
             created.addAll(missing); // a request that times out may still succeed
             admin.createTopics(newTopics)
                     .all()
@@ -207,12 +214,13 @@ new ClusterRules(admin).write(RulesRange.of(RulesRange.SUPPORTED.newest()), conf
     }
 
     /** Lists the topics, and thereby adopts the log's rules, or refuses the log. */
-private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
-        Set<String> names = admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-if (!names.contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))) {
-ClusterRules.in(names).ifPresent(ClusterRules::adopt);
-}
-return names;
+    private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
+        Set<String> names =
+                admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (!names.contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))) {
+            ClusterRules.in(names).ifPresent(ClusterRules::adopt);
+        }
+        return names;
     }
 
     private interface Condition {

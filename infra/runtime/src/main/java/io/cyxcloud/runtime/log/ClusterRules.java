@@ -25,9 +25,11 @@ public record ClusterRules(Admin admin) {
 
     /** Throws {@link OperatorException} unless this software supports what a subject needs. */
     public static void require(String subject, RulesRange needed) {
-        RulesRange.SUPPORTED.refusal(subject, needed).ifPresent(reason -> {
-            throw new OperatorException(reason + ". No data was changed");
-        });
+        RulesRange.SUPPORTED
+                .refusal(subject, needed)
+                .ifPresent(reason -> {
+                    throw new OperatorException(reason + ". No data was changed");
+                });
     }
 
     /** Checks like {@link #require}, and makes this process write under the cluster's rules. */
@@ -41,7 +43,8 @@ public record ClusterRules(Admin admin) {
         List<Integer> versions = versions(topics);
         return versions.isEmpty()
                 ? Optional.of(RulesRange.of(RulesRange.FIRST))
-                        .filter(_ -> Topics.ALL.stream().map(Topic::name).anyMatch(topics::contains))
+                        .filter(_ ->
+                                Topics.ALL.stream().map(Topic::name).anyMatch(topics::contains))
                 : Optional.of(new RulesRange(versions.getFirst(), versions.getLast()));
     }
 
@@ -57,12 +60,18 @@ public record ClusterRules(Admin admin) {
         List<Integer> present = versions(topics());
         for (int version = needed.oldest(); version <= needed.newest(); version++) {
             if (!present.contains(version)) {
-                var topic = new NewTopic(name(version), 1, (short) config.replicationFactor())
-                        .configs(TopicDefinition.commonSettings(config.replicationFactor()));
+                var topic =
+                        new NewTopic(name(version), 1, (short) config.replicationFactor())
+                                .configs(
+                                        TopicDefinition.commonSettings(config.replicationFactor()));
                 AdminFutures.get(admin.createTopics(List.of(topic)).all());
             }
         }
-        List<String> obsolete = present.stream().filter(version -> version < needed.oldest()).map(ClusterRules::name).toList();
+        List<String> obsolete =
+                present.stream()
+                        .filter(version -> version < needed.oldest())
+                        .map(ClusterRules::name)
+                        .toList();
         AdminFutures.get(admin.deleteTopics(obsolete).all());
     }
 
@@ -76,9 +85,12 @@ public record ClusterRules(Admin admin) {
 
     private static List<Integer> versions(Set<String> topics) {
         String prefix = TopicPrefix.add(PREFIX);
-        return topics.stream().filter(topic -> topic.startsWith(prefix))
+        return topics.stream()
+                .filter(topic -> topic.startsWith(prefix))
                 .map(topic -> topic.substring(prefix.length()))
                 .filter(suffix -> suffix.matches("[1-9]\\d{0,8}"))
-                .map(Integer::valueOf).sorted().toList();
+                .map(Integer::valueOf)
+                .sorted()
+                .toList();
     }
 }

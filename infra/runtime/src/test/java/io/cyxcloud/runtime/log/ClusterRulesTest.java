@@ -14,7 +14,8 @@ class ClusterRulesTest {
     void theTopicListNamesTheVersions() {
         assertThat(ClusterRules.in(Set.of("other", "other.cyx.rules-2"))).isEmpty();
         assertThat(ClusterRules.in(Set.of("cyx.audit", "cyx.rules-x"))).contains(RulesRange.of(1));
-        assertThat(ClusterRules.in(Set.of("cyx.rules-10", "cyx.rules-9"))).contains(new RulesRange(9, 10));
+        assertThat(ClusterRules.in(Set.of("cyx.rules-10", "cyx.rules-9")))
+                .contains(new RulesRange(9, 10));
     }
 
     @Test
@@ -22,7 +23,8 @@ class ClusterRulesTest {
         int newest = RulesRange.SUPPORTED.newest();
         RulesRange before = RulesInEffect.cluster();
         assertThatThrownBy(() -> ClusterRules.adopt(new RulesRange(newest, newest + 1)))
-                .isInstanceOf(OperatorException.class).hasMessageContaining("newer release");
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("newer release");
         assertThat(RulesInEffect.cluster()).isEqualTo(before);
     }
 }

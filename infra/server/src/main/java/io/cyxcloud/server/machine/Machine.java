@@ -213,10 +213,14 @@ public final class Machine implements AutoCloseable {
         ProcessContext connected =
                 logUsers.add(
                         ProcessContext.connect(shared, kafka, true, onFailure, monitor, startup));
-        var _ = logUsers.add(RulesWatch.start(kafka, needed -> {
-var _ = files.roster().update(known -> known.withRules(needed));
-}));
-connected.useLocalBrokers(new MachineBrokers(replicas));
+        var _ =
+                logUsers.add(
+                        RulesWatch.start(
+                                kafka,
+                                needed -> {
+                                    var _ = files.roster().update(known -> known.withRules(needed));
+                                }));
+        connected.useLocalBrokers(new MachineBrokers(replicas));
         MachineRoles started =
                 logUsers.add(
                         new MachineRoles(
@@ -431,7 +435,7 @@ connected.useLocalBrokers(new MachineBrokers(replicas));
         files.roster()
                 .listen(next -> {
                     RulesRange.SUPPORTED.refusal("the cluster", next.rules()).ifPresent(onFailure);
-if (!first.equals(CurrentLog.NONE) && !next.log().equals(first)) {
+                    if (!first.equals(CurrentLog.NONE) && !next.log().equals(first)) {
                         onFailure.accept(
                                 "'cyxcloud recover' has replaced the log on another machine. Start this server again");
                     }

@@ -74,7 +74,7 @@ record MachineFiles(
         }
         try {
             ClusterRules.adopt(files.roster.current().rules());
-StableNames.install(
+            StableNames.install(
                     files.roster::current, files.roster.identity().number(), localAddress(config));
             disks.activate(files.roster, files.shared::copyTo);
             PortBlock ports = ports(config).orElse(files.roster.self().ports());
@@ -90,7 +90,7 @@ StableNames.install(
             MachineOptions options, CyxConfig config, DiskSet disks, MachineIdentity identity)
             throws IOException {
         Roster stored = disks.storedRoster();
-ClusterRules.require("the cluster", stored.rules());
+        ClusterRules.require("the cluster", stored.rules());
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
         PeerService.requireMember(stored, identity);
         if (disks.healthy().isEmpty()) {

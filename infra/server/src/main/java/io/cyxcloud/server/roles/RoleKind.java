@@ -100,7 +100,7 @@ public enum RoleKind {
                                     monitor,
                                     startup));
             parts.add(RulesWatch.start(context.kafka(), _ -> {}));
-parts.add(start(config, context));
+            parts.add(start(config, context));
             parts.add(RoleReporter.start(processId(), List.of(this), context));
             return parts;
         } catch (Exception e) {

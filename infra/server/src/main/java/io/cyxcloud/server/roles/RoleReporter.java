@@ -34,9 +34,9 @@ public final class RoleReporter {
             List.of(RoleKind.GATEWAY, RoleKind.WORKER, RoleKind.REPAIR);
 
     /** These report only for the announcement of their software, which an upgrade needs. */
-private static final List<RoleKind> ANNOUNCING = List.of(RoleKind.METADATA, RoleKind.CONSOLE);
+    private static final List<RoleKind> ANNOUNCING = List.of(RoleKind.METADATA, RoleKind.CONSOLE);
 
-/** A cluster that has become ready must not look unavailable for long. */
+    /** A cluster that has become ready must not look unavailable for long. */
     private static final Duration CHECK_WHILE_UNREADY = Duration.ofMillis(200);
 
     /** No request waits for a worker or for repair, so their starts and rebalances are no fault. */
@@ -70,7 +70,10 @@ private static final List<RoleKind> ANNOUNCING = List.of(RoleKind.METADATA, Role
     public static AutoCloseable start(
             String name, Collection<RoleKind> roles, ProcessContext context) {
         CloseableStack parts = new CloseableStack();
-        List<RoleKind> reporting = roles.stream().filter(role -> ROLES.contains(role) || ANNOUNCING.contains(role)).toList();
+        List<RoleKind> reporting =
+                roles.stream()
+                        .filter(role -> ROLES.contains(role) || ANNOUNCING.contains(role))
+                        .toList();
         if (!reporting.isEmpty()) {
             RoleReporter reporter = new RoleReporter(name, reporting, context);
             var _ = parts.<AutoCloseable>add(reporter::withdraw);

@@ -29,22 +29,20 @@ public final class RulesWatch {
     /** Watches on a thread of its own, until the result is closed. */
     public static AutoCloseable start(KafkaAccess kafka, Store store) throws IOException {
         store.save(RulesInEffect.cluster());
-        if (!isPending()) {
+        if (RulesInEffect.cluster().oldest() == RulesRange.SUPPORTED.newest()) {
             return () -> {};
         }
-        Thread thread = Thread.ofPlatform().daemon().name("rules-watch").start(() -> run(kafka, store));
+        Thread thread =
+                Thread.ofPlatform().daemon().name("rules-watch").start(() -> run(kafka, store));
         return () -> {
             thread.interrupt();
             thread.join(INTERVAL);
         };
     }
 
-    private static boolean isPending() {
-        return RulesInEffect.cluster().oldest() < RulesRange.SUPPORTED.newest();
-    }
-
     private static void run(KafkaAccess kafka, Store store) {
-        Admin admin = Admin.create(kafka.withShortTimeout().with(Map.of("client.id", "cyxcloud-rules")));
+        Admin admin =
+                Admin.create(kafka.withShortTimeout().with(Map.of("client.id", "cyxcloud-rules")));
         try {
             for (int oldest = 0; oldest < RulesRange.SUPPORTED.newest(); ) {
                 Thread.sleep(INTERVAL);
@@ -53,7 +51,10 @@ public final class RulesWatch {
                     store.save(needed);
                     ClusterRules.adopt(needed);
                     oldest = needed.oldest();
-                } catch (IOException | LogUnavailableException | KafkaException | OperatorException e) {
+                } catch (IOException
+                        | LogUnavailableException
+                        | KafkaException
+                        | OperatorException e) {
                     LOG.debug("cannot adopt the cluster's rules version", e);
                 }
             }

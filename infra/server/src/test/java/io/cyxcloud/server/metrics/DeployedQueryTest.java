@@ -188,6 +188,7 @@ class DeployedQueryTest {
                 null,
                 List.of(),
                 HealthVerdict.of(List.of(), List.of()),
-                HealthVerdict.HEALTHY, "");
+                HealthVerdict.HEALTHY,
+                "");
     }
 }

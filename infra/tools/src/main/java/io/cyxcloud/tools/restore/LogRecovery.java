@@ -176,8 +176,8 @@ public final class LogRecovery {
     public Report preview() throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
         NeededRules rules = new NeededRules();
-tail.read(rules);
-ClusterRules.require("the backup", rules.range());
+        tail.read(rules);
+        ClusterRules.require("the backup", rules.range());
         return report(tail);
     }
 

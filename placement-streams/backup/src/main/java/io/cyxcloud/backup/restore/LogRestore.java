@@ -6,6 +6,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.events.codec.RulesInEffect;
 import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -16,6 +17,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
@@ -127,8 +129,10 @@ public final class LogRestore {
                                     Plural.of(plan.recordCount(), "record"),
                                     Plural.of(plan.rowCount(), "row")));
             NeededRules rules = new NeededRules();
-records.read(rules.andThen(writer::append));
-new ClusterRules(admin).write(rules.range(), config);
+            records.read(rules.andThen(writer::append));
+            // An old backup does not undo the finalization that the roster has.
+            var finalized = new RulesRange(RulesRange.FIRST, RulesInEffect.current());
+            new ClusterRules(admin).write(rules.range().max(finalized), config);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
             long recoveredMs = System.currentTimeMillis();

@@ -15,8 +15,11 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Finds the rules versions that the records of a backup need. Not thread-safe. */
 public final class NeededRules implements Consumer<LoggedRecord> {
-    private final List<String> inputs = Stream.of(AggregateKind.values()).filter(AggregateKind::isReplayable)
-            .flatMap(kind -> kind.inputs().stream()).toList();
+    private final List<String> inputs =
+            Stream.of(AggregateKind.values())
+                    .filter(AggregateKind::isReplayable)
+                    .flatMap(kind -> kind.inputs().stream())
+                    .toList();
     private final Map<TopicPartition, Integer> versions = new HashMap<>();
     private int oldest = Integer.MAX_VALUE;
     private int newest = RulesRange.FIRST;
@@ -24,10 +27,16 @@ public final class NeededRules implements Consumer<LoggedRecord> {
     @Override
     public void accept(LoggedRecord logged) {
         ConsumerRecord<byte[], byte[]> record = logged.toConsumerRecord();
-        int version = versions.merge(new TopicPartition(record.topic(), record.partition()),
-                RulesHeader.find(record.headers(), record.topic(), record.value()), Math::max);
+        int version =
+                versions.merge(
+                        new TopicPartition(record.topic(), record.partition()),
+                        RulesHeader.find(record.headers(), record.topic(), record.value()),
+                        Math::max);
         newest = Math.max(newest, version);
-        if (version < oldest && inputs.contains(record.topic()) && RecordMarker.isPresent(record) && record.value().length > 0) {
+        if (version < oldest
+                && inputs.contains(record.topic())
+                && RecordMarker.isPresent(record)
+                && record.value().length > 0) {
             oldest = version;
         }
     }

@@ -29,8 +29,11 @@ class NeededRulesTest {
 
     private void add(Topic<?> topic, int version) {
         byte[] value = {1};
-        List<LoggedHeader> headers = Stream.of(RulesHeader.add(RecordMarker.of(topic.name(), value), version).toArray())
-                .map(header -> new LoggedHeader(header.key(), Bytes.copyOf(header.value()))).toList();
-        rules.accept(new LoggedRecord(topic.baseName(), 0, 0, 0, null, Bytes.copyOf(value), headers));
+        List<LoggedHeader> headers =
+                Stream.of(RulesHeader.add(RecordMarker.of(topic.name(), value), version).toArray())
+                        .map(header -> new LoggedHeader(header.key(), Bytes.copyOf(header.value())))
+                        .toList();
+        rules.accept(
+                new LoggedRecord(topic.baseName(), 0, 0, 0, null, Bytes.copyOf(value), headers));
     }
 }

@@ -40,7 +40,7 @@ public final class FoldProcessor implements Processor<byte[], byte[], SinkKey, b
     private List<String> inputs;
     private Aggregate<?> aggregate;
     private RecoveryFence fence;
-private PartitionRules rules;
+    private PartitionRules rules;
     private @Nullable SourcePositions positions;
     private @Nullable EmittedCommands emitted;
 
@@ -88,9 +88,13 @@ private PartitionRules rules;
         inputs = kind.inputs();
         FoldContext context =
                 new FoldContext(task, new Rows(store), evidence, this::applyBackground);
-// Membership is never replayed, and a new store of it reads days of old heartbeats.
-int oldest = kind.isReplayable() ? RulesRange.SUPPORTED.oldest() : RulesRange.FIRST;
-rules = new PartitionRules(context.rows(), inputs, new RulesRange(oldest, RulesRange.SUPPORTED.newest()));
+        // Membership is never replayed, and a new store of it reads days of old heartbeats.
+        int oldest = kind.isReplayable() ? RulesRange.SUPPORTED.oldest() : RulesRange.FIRST;
+        rules =
+                new PartitionRules(
+                        context.rows(),
+                        inputs,
+                        new RulesRange(oldest, RulesRange.SUPPORTED.newest()));
         positions = kind.isReplayable() ? new SourcePositions(inputs, context, consumer) : null;
         emitted =
                 kind.repliesToCommands()
@@ -113,14 +117,16 @@ rules = new PartitionRules(context.rows(), inputs, new RulesRange(oldest, RulesR
             OpenPartition<?> open = aggregate.progress().getFirst();
             open.publish(Math.max(open.applied(), at.offset()), null); // Releases waiting reads.
         } else if (isNew) {
-            var input = new InputRecord(
+            var input =
+                    new InputRecord(
                             at.topic(),
                             at.partition(),
                             anchor,
                             record.key(),
                             record.timestamp(),
-                            fence.rejects(record), rules.of(source, record));
-RulesInEffect.fold(input.rules(), () -> process(aggregate, source, record, input));
+                            fence.rejects(record),
+                            rules.of(source, record));
+            RulesInEffect.fold(input.rules(), () -> process(aggregate, source, record, input));
         }
     }
 
@@ -128,8 +134,8 @@ RulesInEffect.fold(input.rules(), () -> process(aggregate, source, record, input
     public void close() {
         CommitPace.ofThread().cancel(commitRequest);
         if (aggregate != null) { // init() may have refused the store
-aggregate.progress().forEach(OpenPartition::close);
-}
+            aggregate.progress().forEach(OpenPartition::close);
+        }
     }
 
     private <R> void process(
@@ -145,7 +151,7 @@ aggregate.progress().forEach(OpenPartition::close);
                 .write(() -> {
                     stored.add(first.storeAll());
                     fence.apply(at.topic(), record);
-rules.store(source, at.rules());
+                    rules.store(source, at.rules());
                     if (positions != null) {
                         positions.advance(source, at.anchor());
                     }
@@ -187,8 +193,8 @@ rules.store(source, at.rules());
     private void forward(Output output) {
         onChange();
         Record<SinkKey, byte[]> record = output.record();
-RulesHeader.add(record.headers(), RulesInEffect.current());
-task.forward(record, kind.sink(output.topic()));
+        RulesHeader.add(record.headers(), RulesInEffect.current());
+        task.forward(record, kind.sink(output.topic()));
     }
 
     private void onChange() {

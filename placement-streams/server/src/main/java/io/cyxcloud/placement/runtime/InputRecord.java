@@ -16,7 +16,8 @@ public record InputRecord(
         RecordAnchor anchor,
         byte[] key,
         long timestampMs,
-        boolean isOutdated, int rules) {
+        boolean isOutdated,
+        int rules) {
     public long offset() {
         return anchor.offset();
     }

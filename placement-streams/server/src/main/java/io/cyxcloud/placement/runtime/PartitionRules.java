@@ -42,7 +42,9 @@ final class PartitionRules {
         int version = Math.max(versions[source], RulesHeader.find(record.headers(), topic, value));
         // All versions skip padding and foreign records.
         if (version > supported.newest()
-                || (version < supported.oldest() && value != null && value.length > 0
+                || (version < supported.oldest()
+                        && value != null
+                        && value.length > 0
                         && RecordMarker.isPresent(record.headers(), topic, value))) {
             throw unsupported("a record of " + topic, version);
         }
@@ -52,7 +54,9 @@ final class PartitionRules {
     void store(int source, int version) {
         if (version != versions[source]) {
             versions[source] = version;
-            rows.putBytes(StoreKeys.rules(source), ByteBuffer.allocate(Integer.BYTES).putInt(version).array());
+            rows.putBytes(
+                    StoreKeys.rules(source),
+                    ByteBuffer.allocate(Integer.BYTES).putInt(version).array());
         }
     }
 

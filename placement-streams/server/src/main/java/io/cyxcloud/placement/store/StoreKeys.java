@@ -50,10 +50,10 @@ public final class StoreKeys {
     }
 
     public static Bytes rules(int source) {
-return new KeyBuilder('#').number(source, 1).key();
-}
+        return new KeyBuilder('#').number(source, 1).key();
+    }
 
-static Bytes time() {
+    static Bytes time() {
         return table('H');
     }
 

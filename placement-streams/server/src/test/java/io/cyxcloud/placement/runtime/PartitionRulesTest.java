@@ -23,14 +23,17 @@ class PartitionRulesTest {
         assertThat(rules.of(0, record("a", 1, 9))).as("a late writer").isEqualTo(2);
         assertThat(open(2, 3).of(0, record("a", 1, 9))).isEqualTo(2);
         assertThat(rules.of(1, record("b", 1, 9))).as("another input").isOne();
-        assertThatThrownBy(() -> open(1, 1)).hasMessageContaining("state of a needs rules version 2");
+        assertThatThrownBy(() -> open(1, 1))
+                .hasMessageContaining("state of a needs rules version 2");
     }
 
     @Test
     void refusesUnsupportedVersionsExceptOnSkippedRecords() {
         PartitionRules rules = open(2, 3);
-        assertThatThrownBy(() -> rules.of(0, record("a", 4, 9))).hasMessageContaining("newer release");
-        assertThatThrownBy(() -> rules.of(0, record("a", 1, 9))).hasMessageContaining("earlier release");
+        assertThatThrownBy(() -> rules.of(0, record("a", 4, 9)))
+                .hasMessageContaining("newer release");
+        assertThatThrownBy(() -> rules.of(0, record("a", 1, 9)))
+                .hasMessageContaining("earlier release");
         assertThat(rules.of(0, record("a", 1, 0))).as("padding").isOne();
         assertThat(rules.of(0, record("foreign", 4, 9))).isOne();
     }
@@ -41,6 +44,7 @@ class PartitionRulesTest {
 
     private static Record<byte[], byte[]> record(String topic, int version, int sizeBytes) {
         byte[] value = new byte[sizeBytes];
-        return new Record<>(value, value, 0, RulesHeader.add(RecordMarker.of(topic, value), version));
+        return new Record<>(
+                value, value, 0, RulesHeader.add(RecordMarker.of(topic, value), version));
     }
 }

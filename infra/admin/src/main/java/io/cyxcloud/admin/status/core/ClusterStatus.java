@@ -46,7 +46,8 @@ public record ClusterStatus(
         @Nullable LogRedundancy logReplicas,
         List<Alert> alerts,
         HealthVerdict findings,
-        HealthVerdict roles, String upgrade) {
+        HealthVerdict roles,
+        String upgrade) {
     public ClusterStatus {
         disks = List.copyOf(disks);
         repairs = List.copyOf(repairs);
@@ -72,7 +73,8 @@ public record ClusterStatus(
                 null,
                 List.of(),
                 findings,
-                HealthVerdict.HEALTHY, "");
+                HealthVerdict.HEALTHY,
+                "");
     }
 
     /** Returns whether some values are the last known ones, rather than current. */

@@ -235,6 +235,7 @@ class ClusterStatusTest {
                 log,
                 List.of(),
                 HealthVerdict.of(List.of(), findings),
-                HealthVerdict.HEALTHY, "");
+                HealthVerdict.HEALTHY,
+                "");
     }
 }

@@ -117,7 +117,8 @@ public record SharedState(
                 new Roster(
                         roster.cluster(),
                         roster.log(),
-                        admissions.stream().map(Admission::machine).toList(), roster.rules()));
+                        admissions.stream().map(Admission::machine).toList(),
+                        roster.rules()));
     }
 
     /** Adds a token, and drops the expired ones. */

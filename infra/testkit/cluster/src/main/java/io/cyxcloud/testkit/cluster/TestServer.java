@@ -88,7 +88,7 @@ public final class TestServer implements AutoCloseable {
     private Map<String, String> environment = Map.of();
     private volatile @Nullable CommandProcess process;
     private int startCount;
-private @Nullable Path launcher;
+    private @Nullable Path launcher;
 
     /**
      * Creates a machine without disks.
@@ -158,11 +158,11 @@ private @Nullable Path launcher;
     }
 
     /** Uses another build's launcher for the following starts and commands; null for this one. */
-public void install(@Nullable Path other) {
-launcher = other;
-}
+    public void install(@Nullable Path other) {
+        launcher = other;
+    }
 
-/** Returns the latest server process. */
+    /** Returns the latest server process. */
     public ProcessHandle process() {
         return Objects.requireNonNull(process).handle();
     }
@@ -300,9 +300,9 @@ launcher = other;
         ProcessBuilder builder =
                 TestInstallation.command(wrapper, flags, arguments).directory(directory.toFile());
         if (launcher != null) {
-builder.command().set(wrapper.size(), launcher.toString());
-}
-builder.environment().remove("RUNTIME_DIRECTORY");
+            builder.command().set(wrapper.size(), launcher.toString());
+        }
+        builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
 
         return builder;

@@ -62,7 +62,8 @@ public final class InMemoryTask {
      * Processes an encoded command at a log time (Unix ms), and returns the encoded records that it
      * emits.
      */
-    public List<byte[]> process(Topic<?> topic, byte[] key, byte[] value, long timeMs, Header... headers) {
+    public List<byte[]> process(
+            Topic<?> topic, byte[] key, byte[] value, long timeMs, Header... headers) {
         context.resetForwards();
         context.setCurrentSystemTimeMs(timeMs);
         context.setRecordMetadata(topic.name(), context.taskId().partition(), endOffset++);

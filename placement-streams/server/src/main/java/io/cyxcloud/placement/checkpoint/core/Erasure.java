@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 public final class Erasure {
     /** The tables that hold no object's bytes, data key, metadata or tags. */
-    private static final String HARMLESS = "\0ABCDEFGHIJKMOPQRSTUVWY_dflnqstwxyz";
+    private static final String HARMLESS = "\0#ABCDEFGHIJKMOPQRSTUVWY_dflnqstwxyz";
 
     /** The tables of versions, history and purges. Their keys begin with bucket and escaped key. */
     private static final String BY_OBJECT = "Xceghjkmv";

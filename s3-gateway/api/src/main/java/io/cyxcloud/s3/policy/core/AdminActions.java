@@ -23,7 +23,7 @@ public final class AdminActions {
     private static final String PREFIX = "admin:";
     private static final String NAMES =
             """
-            AccessAllAccounts CreateTenant ListOwnPermissions
+            AccessAllAccounts CreateTenant FinalizeUpgrade ListOwnPermissions
             CancelJob CompletePurges CreateCheckpoint CreateEncryptionKey CreateJoinToken
             CreateShareLink CreateSnapshot DeleteSnapshot DestroyEncryptionKey DisableEncryptionKey
             DrainDisk DrainMachine EnableEncryptionKey ForgetInstance ForkBucket GetBucketUsage
