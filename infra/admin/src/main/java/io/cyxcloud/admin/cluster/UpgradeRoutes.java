@@ -203,7 +203,11 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
     /** Kafka refuses a level that any registered broker lacks. An external Kafka is left alone. */
     private void raiseKafka(int rules, boolean validateOnly) throws InterruptedException {
         short level = RulesRange.kafkaLevel(rules);
-        if (hasBundledBrokers()) {
+        var current =
+                AdminFutures.get(admin.describeFeatures().featureMetadata())
+                        .finalizedFeatures()
+                        .get(KAFKA_FEATURE);
+        if (current != null && current.maxVersionLevel() < level && hasBundledBrokers()) {
             var update = new FeatureUpdate(level, FeatureUpdate.UpgradeType.UPGRADE);
             AdminFutures.get(
                     admin.updateFeatures(
