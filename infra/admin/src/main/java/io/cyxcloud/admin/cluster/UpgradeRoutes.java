@@ -180,7 +180,7 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
         return new ClusterVersions(RulesRange.of(target), versions.members());
     }
 
-    /** Padding has the new version too. The folds pass it on to their derived input. */
+    /** Pads every input of a replay, so that the checkpoints begin after the last old record. */
     private void switchIdlePartitions() throws IOException, InterruptedException {
         EventLog log = cluster.context().foregroundLog();
         for (Topic<?> topic :
@@ -189,7 +189,8 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
                         Topics.IDENTITY_COMMANDS,
                         Topics.OBJECT_COMMANDS,
                         Topics.PLACEMENTS,
-                        Topics.SHARD_EVENTS)) {
+                        Topics.SHARD_EVENTS,
+                        Topics.STREAM_EVENTS)) {
             for (int partition = 0; partition < log.partitionCount(topic); partition++) {
                 try {
                     var _ = log.appendPadding(topic, partition).get();

@@ -175,7 +175,7 @@ public final class LogRecovery {
     /** Reads all records, and returns what {@link #run} would restore. */
     public Report preview() throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
-        NeededRules rules = new NeededRules();
+        NeededRules rules = NeededRules.of(plan);
         tail.read(rules);
         ClusterRules.require("the backup", rules.range());
         return report(tail);

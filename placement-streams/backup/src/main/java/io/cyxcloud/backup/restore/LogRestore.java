@@ -128,7 +128,7 @@ public final class LogRestore {
                             .formatted(
                                     Plural.of(plan.recordCount(), "record"),
                                     Plural.of(plan.rowCount(), "row")));
-            NeededRules rules = new NeededRules();
+            NeededRules rules = NeededRules.of(plan);
             records.read(rules.andThen(writer::append));
             // An old backup does not undo the finalization that the roster has.
             var finalized = new RulesRange(RulesRange.FIRST, RulesInEffect.current());

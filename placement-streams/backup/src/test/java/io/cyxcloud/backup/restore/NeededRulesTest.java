@@ -11,15 +11,19 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.RulesRange;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class NeededRulesTest {
-    private final NeededRules rules = new NeededRules();
+    private final NeededRules rules =
+            new NeededRules(Map.of(new TopicPartition(Topics.PLACEMENTS.name(), 0), 1L));
 
     @Test
     void anOldVersionIsNeededOnlyForRecordsThatAreFoldedUnderIt() {
         add(Topics.AUDIT, 1);
+        add(Topics.PLACEMENTS, 1);
         add(Topics.OBJECT_COMMANDS, 3);
         add(Topics.OBJECT_COMMANDS, 2);
         assertThat(rules.range()).isEqualTo(RulesRange.of(3));
