@@ -37,6 +37,7 @@ import io.cyxcloud.cli.setup.InitCommand;
 import io.cyxcloud.cli.setup.KeysCommand;
 import io.cyxcloud.cli.setup.PkiCommand;
 import io.cyxcloud.cli.setup.TopicsCommand;
+import io.cyxcloud.cli.setup.UpgradeCommand;
 import io.cyxcloud.cli.simulate.SimulateCommand;
 import io.cyxcloud.cli.status.ClassesCommand;
 import io.cyxcloud.cli.status.StatusCommand;
@@ -52,6 +53,7 @@ import io.cyxcloud.cli.transfer.RemoveBucketCommand;
 import io.cyxcloud.cli.transfer.RemoveCommand;
 import io.cyxcloud.cli.transfer.StatCommand;
 import io.cyxcloud.cli.users.UserCommand;
+import io.cyxcloud.events.codec.RulesException;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
 import io.cyxcloud.runtime.config.ConfigException;
@@ -106,6 +108,7 @@ public final class CyxCloud {
                     LogCommand.class,
                     RecoverCommand.class,
                     DrillCommand.class,
+                    UpgradeCommand.class,
                     SalvageCommand.class,
                     BucketsCommand.class,
                     InitCommand.class,
@@ -323,6 +326,7 @@ public final class CyxCloud {
                 failure instanceof OperatorException
                         || failure instanceof ConfigException
                         || failure instanceof LogGapException
+                        || failure instanceof RulesException
                         || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "

@@ -72,6 +72,7 @@ public final class ClusterRoutes {
                         own,
                         DiskRoutes.of(cluster),
                         RebalanceRoutes.of(cluster),
+                        UpgradeRoutes.of(cluster),
                         MachineRoutes.of(cluster))
                 .flatMap(List::stream)
                 .toList();

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.ClusterSecret;
@@ -144,7 +145,7 @@ public final class Joiner {
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
             JoinRequest request =
-                    new JoinRequest(token.secret(), secretId, applicant.apply(address));
+new JoinRequest(token.secret(), secretId, applicant.apply(address), RulesRange.SUPPORTED);
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

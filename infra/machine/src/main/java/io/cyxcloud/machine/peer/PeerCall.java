@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.Roster;
@@ -43,7 +44,7 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     record PortQuery(int port, boolean opens) {}
 
     /** Has the token's secret, and the id of the applicant's cluster secret or an empty text. */
-    record JoinRequest(String secret, String secretId, Applicant applicant) {}
+    record JoinRequest(String secret, String secretId, Applicant applicant, RulesRange supported) {}
 
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.peer.core.Ledger;
@@ -61,8 +62,7 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-                        "",
-                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1));
+"", new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1), RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");
 
@@ -70,6 +70,16 @@ class JoinerTest {
         Joiner.requireSameCluster("@" + directory.resolve("absent"), UUID.randomUUID());
         assertThatThrownBy(() -> Joiner.requireSameCluster(token, UUID.randomUUID()))
                 .hasMessageContaining("left untouched");
+    }
+
+    @Test
+    void aReleaseWithoutTheClustersRulesIsNotAdmitted() throws Exception {
+        TestMachine first = machine().found();
+        String token = first.invite();
+        var _ = first.store().update(roster -> roster.withRules(RulesRange.of(99)));
+        Ledger before = first.files().ledger();
+        assertThatThrownBy(() -> machine().join(token)).hasMessageContaining("rules version 99");
+        assertThat(first.files().ledger()).isEqualTo(before);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -127,11 +129,20 @@ public final class BrokerLink implements AutoCloseable {
             if (!missing.isEmpty()) {
                 awaitBrokers(config.replicationFactor());
             }
+
             List<NewTopic> newTopics =
                     Topics.ALL.stream()
                             .filter(topic -> missing.contains(topic.name()))
                             .map(topic -> TopicDefinition.of(topic, config))
                             .toList();
+            int newest = RulesRange.SUPPORTED.newest();
+            if (missing.size() == Topics.ALL.size() && newest > RulesRange.FIRST) {
+                // The controller confirms that the log is new: an outdated list must not finalize
+                // one.
+                var check = new CreateTopicsOptions().validateOnly(true);
+                AdminFutures.get(admin.createTopics(newTopics, check).all());
+                new ClusterRules(admin).write(RulesRange.of(newest), config);
+            }
             created.addAll(missing); // a request that times out may still succeed
             admin.createTopics(newTopics)
                     .all()
@@ -202,8 +213,14 @@ public final class BrokerLink implements AutoCloseable {
                 .size();
     }
 
+    /** Lists the topics, and thereby adopts the log's rules, or refuses the log. */
     private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
-        return admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Set<String> names =
+                admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (!names.contains(TopicPrefix.add(TopicDefinition.IMPORT_UNFINISHED))) {
+            ClusterRules.in(names).ifPresent(ClusterRules::adopt);
+        }
+        return names;
     }
 
     private interface Condition {

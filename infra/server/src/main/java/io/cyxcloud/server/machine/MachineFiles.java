@@ -19,6 +19,7 @@ import io.cyxcloud.machine.peer.StableNames;
 import io.cyxcloud.machine.peer.StoredKeys;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
@@ -77,6 +78,7 @@ record MachineFiles(
             throw e;
         }
         try {
+            ClusterRules.adopt(files.roster.current().rules());
             StableNames.install(
                     files.roster::current, files.roster.identity().number(), localAddress(config));
             disks.activate(files.roster, files.shared::copyTo);
@@ -97,6 +99,7 @@ record MachineFiles(
             MachineIdentity identity)
             throws IOException {
         Roster stored = disks.storedRoster();
+        ClusterRules.require("the cluster", stored.rules());
         MachineEntry self = stored.machine(identity.number()).orElseThrow();
         PeerService.requireMember(stored, identity);
         if (disks.healthy().isEmpty()) {

@@ -99,6 +99,7 @@ public enum RoleKind {
                                     onFailure,
                                     monitor,
                                     startup));
+            parts.add(RulesWatch.start(context.kafka(), _ -> {}));
             parts.add(start(config, context));
             parts.add(RoleReporter.start(processId(), List.of(this), context));
             return parts;

@@ -6,6 +6,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.events.codec.RulesInEffect;
 import io.cyxcloud.events.integrity.BindingEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -16,10 +17,12 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.AdminFutures;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
 import java.util.HashMap;
@@ -125,7 +128,11 @@ public final class LogRestore {
                             .formatted(
                                     Plural.of(plan.recordCount(), "record"),
                                     Plural.of(plan.rowCount(), "row")));
-            records.read(writer::append);
+            NeededRules rules = NeededRules.of(plan);
+            records.read(rules.andThen(writer::append));
+            // An old backup does not undo the finalization that the roster has.
+            var finalized = new RulesRange(RulesRange.FIRST, RulesInEffect.current());
+            new ClusterRules(admin).write(rules.range().max(finalized), config);
             writer.endAt(Offsets.byPartition(plan.endOffsets()));
             writer.writeChangelogs(plan, plan.stores(), config.replicationFactor(), true);
             long recoveredMs = System.currentTimeMillis();

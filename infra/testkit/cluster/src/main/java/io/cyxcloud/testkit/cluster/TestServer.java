@@ -88,6 +88,7 @@ public final class TestServer implements AutoCloseable {
     private Map<String, String> environment = Map.of();
     private volatile @Nullable CommandProcess process;
     private int startCount;
+    private @Nullable Path launcher;
 
     /**
      * Creates a machine without disks.
@@ -154,6 +155,11 @@ public final class TestServer implements AutoCloseable {
     /** Sets additional environment variables for the following starts and commands. */
     public void setEnvironment(Map<String, String> variables) {
         environment = Map.copyOf(variables);
+    }
+
+    /** Uses another build's launcher for the following starts and commands; null for this one. */
+    public void install(@Nullable Path other) {
+        launcher = other;
     }
 
     /** Returns the latest server process. */
@@ -292,6 +298,9 @@ public final class TestServer implements AutoCloseable {
     private ProcessBuilder builder(List<String> arguments, List<String> flags) throws IOException {
         ProcessBuilder builder =
                 TestInstallation.command(wrapper, flags, arguments).directory(directory.toFile());
+        if (launcher != null) {
+            builder.command().set(wrapper.size(), launcher.toString());
+        }
         builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
 
