@@ -1,6 +1,7 @@
 package io.cyxcloud.events.codec;
 
 import java.io.IOException;
+import java.util.List;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 
@@ -49,6 +50,39 @@ final class AvroLengths {
             case BOOLEAN -> in.readBoolean();
             case NULL -> {}
         }
+    }
+
+    /**
+     * Checks that a schema from a file is small and not recursive, and that each value takes a
+     * byte. Otherwise a few bytes could describe any amount of work.
+     *
+     * @return what is left of {@code typesMax}
+     */
+    static int checkSchema(Schema schema, int typesMax) throws IOException {
+        List<Schema> parts =
+                switch (schema.getType()) {
+                    case RECORD -> schema.getFields().stream().map(Schema.Field::schema).toList();
+                    case UNION ->
+                            schema.getTypes().stream().filter(type -> !type.isNullable()).toList();
+                    case ARRAY -> List.of(schema.getElementType());
+                    case MAP -> List.of(schema.getValueType());
+                    default -> List.of();
+                };
+        boolean isEmpty =
+                switch (schema.getType()) {
+                    case NULL -> true;
+                    case RECORD -> parts.isEmpty();
+                    case FIXED -> schema.getFixedSize() == 0;
+                    default -> false;
+                };
+        if (isEmpty || typesMax == 0) {
+            throw new IOException("its schema is too large or has an empty type");
+        }
+        int left = typesMax - 1;
+        for (Schema part : parts) {
+            left = checkSchema(part, left);
+        }
+        return left;
     }
 
     private static int bounded(long length, int sizeBytes) throws IOException {

@@ -1,23 +1,20 @@
 package io.cyxcloud.events.codec;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.avro.AvroRuntimeException;
-import org.apache.avro.AvroTypeException;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
-import org.apache.avro.file.DataFileStream;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
-import org.apache.avro.io.DatumReader;
 import org.apache.avro.io.Decoder;
 import org.jspecify.annotations.Nullable;
 
@@ -82,15 +79,17 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
      * @throws UnreadableRecordException if the bytes are not a container file of this type
      */
     public static <T extends Record> void read(byte[] file, AvroCodec<T> codec, Consumer<T> sink) {
-        GenericDatumReader<GenericRecord> datums = new GenericDatumReader<>();
-        datums.setExpected(codec.schema());
-        try (DataFileStream<GenericRecord> records =
-                new DataFileStream<>(new ByteArrayInputStream(file), datums)) {
-            while (records.hasNext()) {
-                sink.accept(codec.fromAvro(records.next()));
-            }
-        } catch (IOException | AvroRuntimeException e) {
-            throw unreadable(codec, e);
+        ContainerEntries entries = guarded(codec, () -> new ContainerEntries(file));
+        var datums = new GenericDatumReader<GenericRecord>(entries.schema(), codec.schema());
+        Callable<Optional<T>> next =
+                () -> {
+                    Decoder in = entries.next();
+                    return in == null
+                            ? Optional.empty()
+                            : Optional.of(codec.fromAvro(datums.read(null, in)));
+                };
+        for (var entry = guarded(codec, next); entry.isPresent(); entry = guarded(codec, next)) {
+            sink.accept(entry.get());
         }
     }
 
@@ -109,17 +108,31 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
         if (!types.equals(List.of(Schema.Type.BYTES, Schema.Type.UNION))) {
             throw new IllegalArgumentException(schema.getName() + " has the fields " + types);
         }
+        ContainerEntries entries = guarded(codec, () -> new ContainerEntries(file));
+        if (!entries.schema().equals(schema)) {
+            throw unreadable(
+                    codec,
+                    new IOException("it has another schema, " + entries.schema().getFullName()));
+        }
+        return () -> {
+            try {
+                Decoder in = entries.next();
+                return in == null
+                        ? null
+                        : new byte[][] {
+                            Mappings.bytes(in), in.readIndex() == 0 ? null : Mappings.bytes(in)
+                        };
+            } catch (IOException | RuntimeException e) {
+                throw unreadable(codec, e);
+            }
+        };
+    }
+
+    /** Avro reports invalid input with many kinds of exception. */
+    private static <R> R guarded(AvroCodec<?> codec, Callable<R> step) {
         try {
-            var pairs =
-                    new DataFileStream<>(new ByteArrayInputStream(file), new PairReader(schema));
-            return () -> {
-                try {
-                    return pairs.hasNext() ? pairs.next() : null;
-                } catch (AvroRuntimeException e) {
-                    throw unreadable(codec, e);
-                }
-            };
-        } catch (IOException | AvroRuntimeException e) {
+            return step.call();
+        } catch (Exception e) {
             throw unreadable(codec, e);
         }
     }
@@ -128,24 +141,5 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
         return new UnreadableRecordException(
                 "not a container file of " + codec.schema().getName() + ": " + cause.getMessage(),
                 cause);
-    }
-
-    private record PairReader(Schema expected) implements DatumReader<byte[][]> {
-        @Override
-        public void setSchema(Schema written) {
-            if (!written.equals(expected)) {
-                throw new AvroTypeException("it has another schema, " + written.getFullName());
-            }
-        }
-
-        @Override
-        public byte[][] read(byte @Nullable [][] reuse, Decoder in) throws IOException {
-            return new byte[][] {bytes(in), in.readIndex() == 0 ? null : bytes(in)};
-        }
-
-        @SuppressWarnings("ByteBufferBackingArray") // Avro allocates a buffer of the exact size.
-        private static byte[] bytes(Decoder in) throws IOException {
-            return in.readBytes(null).array();
-        }
     }
 }

@@ -21,6 +21,7 @@ import java.util.function.IntFunction;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericFixed;
+import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
@@ -102,10 +103,12 @@ final class Mappings {
         };
     }
 
-    /** Reads a length-prefixed bytes or string value. */
-    private static byte[] bytes(Decoder in) throws IOException {
+    /** Reads a length-prefixed bytes or string value. The decoder must read from an array. */
+    static byte[] bytes(Decoder in) throws IOException {
         long length = in.readLong();
-        if (length < 0 || length > FIELD_BYTES_MAX) {
+        if (length < 0
+                || length > FIELD_BYTES_MAX
+                || length > ((BinaryDecoder) in).inputStream().available()) {
             throw new UnreadableRecordException("invalid field length: " + length + " bytes");
         }
         byte[] bytes = new byte[(int) length];

@@ -2,12 +2,14 @@ package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
+import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The redacted records that were truncated from Kafka, with their original offsets. Blocking and
@@ -48,10 +50,22 @@ public interface LogArchive {
      * @param file a {@link ContainerFile} of a few MiB at most, which may extend beyond the range
      */
     record Segment(long from, long to, Bytes file) {
+        /** Ten times what a writer puts into a file. */
+        private static final long DECODED_BYTES_MAX = 40 << 20;
+
         /** Decodes the records in the range, in offset order. */
         public List<LoggedRecord> records() {
             List<LoggedRecord> records = new ArrayList<>();
-            ContainerFile.read(file.toArray(), RECORDS, records::add);
+            AtomicLong sizeBytes = new AtomicLong();
+            ContainerFile.read(
+                    file.toArray(),
+                    RECORDS,
+                    record -> {
+                        if (sizeBytes.addAndGet(record.size()) > DECODED_BYTES_MAX) {
+                            throw new UnreadableRecordException("an archive file is too large");
+                        }
+                        records.add(record);
+                    });
             records.removeIf(record -> record.offset() < from || record.offset() >= to);
             records.replaceAll(ArchivedRecords::restore);
             return records;

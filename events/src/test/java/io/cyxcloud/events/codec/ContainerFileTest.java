@@ -3,18 +3,27 @@ package io.cyxcloud.events.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.value.Bytes;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.avro.Schema;
+import org.apache.avro.file.CodecFactory;
 import org.apache.avro.file.DataFileStream;
+import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
 import org.junit.jupiter.api.Test;
 
@@ -108,5 +117,45 @@ class ContainerFileTest {
                                 Bytes.copyOf(pair[0]),
                                 pair[1] == null ? null : Bytes.copyOf(pair[1])))
                 .toList();
+    }
+
+    @Test
+    void limitsWhatABlockAndAnArchiveFileExpandTo() {
+        Bytes half = Bytes.copyOf(new byte[ContainerEntries.BLOCK_BYTES_MAX / 2]);
+        assertThatThrownBy(() ->
+                        read(file(List.of(new LoggedRecord("t", 0, 0, 0, half, half, List.of())))))
+                .hasMessageContaining("a block is too large");
+        byte[] file =
+                file(Collections.nCopies(3, new LoggedRecord("t", 0, 0, 0, half, null, List.of())));
+        assertThatThrownBy(new LogArchive.Segment(0, 1, Bytes.copyOf(file))::records)
+                .hasMessage("an archive file is too large");
+    }
+
+    @Test
+    void readsAnAddedFieldUnlessItIsRecursiveOrEmpty() throws IOException {
+        assertThat(read(withField("\"int\""))).hasSize(1);
+        for (String type :
+                List.of("[\"null\",\"LoggedRecord\"]", "{\"type\":\"array\",\"items\":\"null\"}")) {
+            assertThatThrownBy(() -> read(withField(type))).hasMessageContaining("its schema");
+        }
+    }
+
+    /** Returns a file with one record, whose additional first field is a zero byte. */
+    private byte[] withField(String type) throws IOException {
+        String schema =
+                CODEC.schema()
+                        .toString()
+                        .replaceFirst(
+                                "\"fields\":\\[", "$0{\"name\":\"added\",\"type\":" + type + "},");
+        var out = new ByteArrayOutputStream();
+        try (var file = new DataFileWriter<>(new GenericDatumWriter<>())) {
+            file.setCodec(CodecFactory.zstandardCodec(1))
+                    .create(new Schema.Parser().parse(schema), out);
+            file.appendEncoded(
+                    ByteBuffer.wrap(CODEC.encode(records().getFirst()))
+                            .put(4, (byte) 0)
+                            .position(4));
+        }
+        return out.toByteArray();
     }
 }

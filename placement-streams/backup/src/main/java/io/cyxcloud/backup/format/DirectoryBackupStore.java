@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.format;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -12,14 +13,21 @@ import java.util.stream.Stream;
 
 /**
  * A backup in a local directory. A file gets its final name only once it is durable. A crash can
- * leave {@code *.part} files, which are ignored. The file system must support hard links.
+ * leave {@code .*.part} files, which are ignored. The file system must support hard links.
  *
  * @param root the directory, created with the first file
  */
 public record DirectoryBackupStore(Path root) implements BackupStore {
     @Override
     public Optional<byte[]> find(String name) throws IOException {
+        // Names can come from manifests.
+        if (name.startsWith("/") || name.contains("\0") || ("/" + name + "/").contains("/../")) {
+            throw new OperatorException(name + " is not a file in " + root);
+        }
         try {
+            if (Files.size(root.resolve(name)) > 4L * FILE_BYTES_MAX) {
+                throw new OperatorException(name + " in " + root + " is damaged: it is too large");
+            }
             return Optional.of(Files.readAllBytes(root.resolve(name)));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -41,7 +49,8 @@ public record DirectoryBackupStore(Path root) implements BackupStore {
         try (Stream<Path> tree = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
             return tree.filter(Files::isRegularFile)
                     .map(file -> root.relativize(file).toString())
-                    .filter(name -> name.startsWith(prefix) && !name.endsWith(".part"))
+                    .filter(name ->
+                            name.startsWith(prefix) && !name.matches("(.*/)?\\.[^/]*\\.part"))
                     .sorted()
                     .toList();
         }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -140,7 +141,7 @@ public final class LogBackup {
     /** Reads a JSON file. Throws like {@link #checkpoint(String)}. */
     public <T> T document(String name, Class<T> type) throws IOException {
         try {
-            JsonNode json = parse(requireIntact(name, JSON), JsonNode.class);
+            JsonNode json = parse(name, requireIntact(name, JSON), JsonNode.class);
             if (name.startsWith(CHECKPOINTS)) {
                 ManifestChain.requireFormat(files, json.path("format").asInt());
             }
@@ -148,10 +149,14 @@ public final class LogBackup {
                 return Json.MAPPER.treeToValue(json, type);
             }
             var whole = new ByteArrayOutputStream();
+            Set<String> seen = new TreeSet<>();
             for (JsonNode part : json.path("parts")) {
+                if (!seen.add(part.asText())) {
+                    throw damaged(name, "it repeats a part");
+                }
                 whole.write(requireIntact(part.asText(), PART));
             }
-            return parse(whole.toByteArray(), type);
+            return parse(name, whole.toByteArray(), type);
         } catch (JsonProcessingException e) {
             throw damaged(name, e.getOriginalMessage());
         }
@@ -327,7 +332,8 @@ public final class LogBackup {
     }
 
     private static boolean matches(BackupFile file, byte[] content) {
-        return ManifestChain.digest(content).equals(file.blake3());
+        return content.length == file.sizeBytes()
+                && ManifestChain.digest(content).equals(file.blake3());
     }
 
     private OperatorException mismatch(String name) {
@@ -354,9 +360,12 @@ public final class LogBackup {
         return store(directory, number, Map.of("format", StepManifest.FORMAT, "parts", parts));
     }
 
-    private static <T> T parse(byte[] content, Class<T> type) throws IOException {
+    private <T> T parse(String name, byte[] content, Class<T> type) {
         try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
-            return Json.MAPPER.readValue(text, type);
+            return Optional.ofNullable(Json.MAPPER.readValue(text, type))
+                    .orElseThrow(() -> damaged(name, "it is empty"));
+        } catch (IOException e) { // The content is in memory, so this is not an outage.
+            throw damaged(name, String.valueOf(e.getMessage()));
         }
     }
 

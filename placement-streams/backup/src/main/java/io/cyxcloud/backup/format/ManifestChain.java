@@ -10,6 +10,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.hash.Blake3;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -85,6 +86,8 @@ public final class ManifestChain {
             return new Link(manifest, digest(content));
         } catch (JsonProcessingException e) {
             throw new OperatorException(name + " is damaged: " + e.getOriginalMessage(), e);
+        } catch (CharConversionException e) {
+            throw new OperatorException(name + " is damaged: it is not text", e);
         }
     }
 

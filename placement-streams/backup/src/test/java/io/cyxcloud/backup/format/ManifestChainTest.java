@@ -117,4 +117,11 @@ class ManifestChainTest {
         RestorePlanner.plan(backup, _ -> {}).readRecords(read::add);
         return read;
     }
+
+    @Test
+    void listsThePartsOfAManifestButNoTemporaryFile() throws IOException {
+        var _ = archive.create("1-a.part", new byte[1]);
+        Files.createFile(steps.resolve(".a.part"));
+        assertThat(archive.list("")).containsExactly("1-a.part");
+    }
 }

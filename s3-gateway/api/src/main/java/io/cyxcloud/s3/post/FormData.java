@@ -29,7 +29,8 @@ final class FormData {
     private static final Pattern BOUNDARY =
             Pattern.compile(
                     "multipart/form-data\\s*;(?:.*;)?\\s*boundary=(?:\"([^\"]+)\"|([^\";,\\s]+)).*",
-                    Pattern.CASE_INSENSITIVE);
+                    // Without DOTALL, a line separator causes quadratic backtracking.
+                    Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final Pattern PARAMETER = Pattern.compile(";\\s*(name|filename)=(\"?)");
 
     private final BodySource wire;
@@ -86,11 +87,11 @@ final class FormData {
      * @throws S3Exception MalformedPOSTRequest, IncompleteBody
      */
     @Nullable Part next() throws IOException {
-        ByteBuffer discard = ByteBuffer.allocate(BUFFER_BYTES);
-        while (read(discard.clear()) >= 0) {
-            // skip to the delimiter
+        while (!delimited) {
+            start = partEnd;
+            scanForDelimiter();
         }
-        start += delimiter.length;
+        start = partEnd + delimiter.length;
         delimited = false;
         fill(2);
         if (buffer[start] == '-' && buffer[start + 1] == '-') {

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +29,10 @@ public record BackupFile(
     public static final String FIRST_PIECE = "piece0";
 
     public BackupFile {
+        Objects.requireNonNull(name, "name");
+        if (sizeBytes < 0 || sizeBytes > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("a file of " + sizeBytes + " bytes");
+        }
         keys = List.copyOf(keys);
     }
 
@@ -64,7 +69,7 @@ public record BackupFile(
         if (pieceCount() == 1) {
             return pieces.getFirst();
         }
-        ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(sizeBytes));
+        ByteBuffer content = ByteBuffer.allocate(atMostTheirSize(sizeBytes, pieces));
         pieces.forEach(piece -> content.put(piece, 0, Math.min(piece.length, content.remaining())));
         return content.array();
     }
@@ -78,13 +83,18 @@ public record BackupFile(
     }
 
     private byte[] xor(List<byte[]> pieces) {
-        byte[] sum = new byte[pieceBytes()];
+        byte[] sum = new byte[atMostTheirSize(pieceBytes(), pieces)];
         for (byte[] piece : pieces) {
             for (int at = 0; at < Math.min(sum.length, piece.length); at++) {
                 sum[at] ^= piece[at];
             }
         }
         return sum;
+    }
+
+    /** A manifest's size alone must not decide how much is allocated. */
+    private static int atMostTheirSize(long bytes, List<byte[]> pieces) {
+        return (int) Math.min(bytes, pieces.stream().mapToLong(piece -> piece.length).sum());
     }
 
     private int pieceBytes() {

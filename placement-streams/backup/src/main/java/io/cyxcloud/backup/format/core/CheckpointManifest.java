@@ -40,10 +40,11 @@ public record CheckpointManifest(
         Map<String, Map<String, List<Long>>> groupOffsets) {
     public CheckpointManifest {
         stores = List.copyOf(stores);
-        startOffsets = new TreeMap<>(startOffsets);
-        endOffsets = new TreeMap<>(endOffsets);
+        startOffsets = StepManifest.sorted(startOffsets);
+        endOffsets = StepManifest.sorted(endOffsets);
         records = List.copyOf(records);
         groupOffsets = new TreeMap<>(groupOffsets);
+        groupOffsets.replaceAll((_, offsets) -> StepManifest.sorted(offsets));
     }
 
     /** Returns the image of a store's partition; empty if the checkpoint has none. */

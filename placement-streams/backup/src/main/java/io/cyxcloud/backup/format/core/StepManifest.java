@@ -3,6 +3,7 @@ package io.cyxcloud.backup.format.core;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -41,8 +42,18 @@ public record StepManifest(
     public static final int FORMAT = 14;
 
     public StepManifest {
-        startOffsets = new TreeMap<>(startOffsets);
-        endOffsets = new TreeMap<>(endOffsets);
+        Objects.requireNonNull(previousDigest, "previousDigest");
+        Objects.requireNonNull(logId, "logId");
+        Objects.requireNonNull(file, "file");
+        startOffsets = sorted(startOffsets);
+        endOffsets = sorted(endOffsets);
+    }
+
+    /** Copies offsets. Fails if one is null. */
+    static Map<String, List<Long>> sorted(Map<String, List<Long>> offsets) {
+        Map<String, List<Long>> copy = new TreeMap<>(offsets);
+        copy.replaceAll((_, list) -> List.copyOf(list));
+        return copy;
     }
 
     /** Returns whether the step begins with the first record that the log ever had. */

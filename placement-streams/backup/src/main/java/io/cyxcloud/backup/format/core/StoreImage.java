@@ -2,6 +2,7 @@ package io.cyxcloud.backup.format.core;
 
 import io.cyxcloud.events.log.KeyRange;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The committed rows of one partition of a state store, as a log-structured merge tree.
@@ -44,6 +45,8 @@ public record StoreImage(
     }
 
     public StoreImage {
+        Objects.requireNonNull(store, "store");
+        Objects.requireNonNull(sample, "sample");
         runs = runs.stream().filter(run -> !run.files().isEmpty()).toList();
         unerased = List.copyOf(unerased);
     }

@@ -41,7 +41,7 @@ record SignatureClaim(
         return new SignatureClaim(
                 accessKey(required(fields, "Credential"), false),
                 scope(required(fields, "Credential"), false),
-                names(required(fields, "SignedHeaders")),
+                names(required(fields, "SignedHeaders"), false),
                 required(fields, "Signature"),
                 false);
     }
@@ -55,7 +55,7 @@ record SignatureClaim(
         return new SignatureClaim(
                 accessKey(credential, true),
                 scope(credential, true),
-                names(required(query, "X-Amz-SignedHeaders")),
+                names(required(query, "X-Amz-SignedHeaders"), true),
                 required(query, CanonicalRequest.SIGNATURE_PARAMETER),
                 true);
     }
@@ -116,9 +116,18 @@ record SignatureClaim(
                         "The authorization header is malformed; " + problem);
     }
 
-    private static List<String> names(String signedHeaders) {
+    private static List<String> names(String signedHeaders, boolean presigned) {
         String[] names = signedHeaders.split(";", -1);
         Arrays.sort(names);
+        for (int i = 1; i < names.length; i++) {
+            // Each repetition would copy the header's value into the canonical request.
+            if (names[i].equals(names[i - 1])) {
+                throw (presigned
+                                ? S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR
+                                : S3Error.AUTHORIZATION_HEADER_MALFORMED)
+                        .failure("SignedHeaders must name each header only once.");
+            }
+        }
         return List.of(names);
     }
 }

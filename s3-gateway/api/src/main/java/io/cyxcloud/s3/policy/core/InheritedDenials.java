@@ -38,7 +38,8 @@ public final class InheritedDenials {
         Set<String> suffixes = new LinkedHashSet<>();
         for (String resource :
                 PolicyJson.texts(PolicyJson.plainOrInverted(statement, "Resource"), "Resource")) {
-            suffixes.addAll(suffixes(resource, PolicyRequest.arn(source)));
+            // Each star of a run would add an equivalent suffix.
+            suffixes.addAll(suffixes(resource.replaceAll("\\*+", "*"), PolicyRequest.arn(source)));
         }
         if (inverted && suffixes.isEmpty()) { // It excepts only other buckets.
             statement.remove("NotResource");

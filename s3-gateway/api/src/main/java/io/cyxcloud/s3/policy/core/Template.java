@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Template {
     private static final Pattern VARIABLE =
-            Pattern.compile("\\$\\{\\s*([^,{}]++)(?:,\\s*'([^']*+)'\\s*)?}");
+            Pattern.compile("\\$\\{\\s*+([^,{}]++)(?:,\\s*'([^']*+)'\\s*)?}");
     private static final List<String> ESCAPES = List.of("*", "?", "$");
 
     /** Limits the text after substitution, because matching takes O(pattern * value) time. */

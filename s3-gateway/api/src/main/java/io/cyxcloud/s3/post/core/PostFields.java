@@ -2,6 +2,7 @@ package io.cyxcloud.s3.post.core;
 
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.Headers;
+import io.cyxcloud.s3.protocol.core.ObjectNames;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import java.nio.charset.StandardCharsets;
@@ -63,12 +64,19 @@ public final class PostFields {
          * Builds the fields, substituting the file name for its placeholder in the key.
          *
          * @param filename the client's file name; any directory part is dropped
+         * @throws io.cyxcloud.s3.protocol.core.S3Exception KeyTooLongError
          */
         public PostFields build(String filename) {
             String base = filename.substring(filename.lastIndexOf('/') + 1);
             base = base.substring(base.lastIndexOf('\\') + 1);
             String key = values.get("key");
             if (key != null) {
+                int count = (key.length() - key.replace(FILENAME, "").length()) / FILENAME.length();
+                if (count * base.length() > ObjectNames.KEY_BYTES_MAX) {
+                    throw S3Error.KEY_TOO_LONG
+                            .failure()
+                            .with("MaxSizeAllowed", ObjectNames.KEY_BYTES_MAX);
+                }
                 values.put("key", key.replace(FILENAME, base));
             }
             return new PostFields(Collections.unmodifiableSortedMap(new TreeMap<>(values)));

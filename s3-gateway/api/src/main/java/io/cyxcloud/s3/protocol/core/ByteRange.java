@@ -28,7 +28,8 @@ public sealed interface ByteRange {
     /** A range entirely outside the object (status 416). */
     record Unsatisfiable() implements ByteRange {}
 
-    Pattern FORM = Pattern.compile("bytes\\s*=\\s*(\\d*)\\s*-\\s*(\\d*)", Pattern.CASE_INSENSITIVE);
+    Pattern FORM =
+            Pattern.compile("bytes\\s*=\\s*+(\\d*)\\s*-\\s*(\\d*)", Pattern.CASE_INSENSITIVE);
 
     /** Resolves the header against an object of the given size. */
     static ByteRange of(@Nullable String header, long sizeBytes) {

@@ -62,7 +62,7 @@ public final class HttpDate {
         for (DateTimeFormatter format : READ) {
             try {
                 return ZonedDateTime.parse(gmt, format).toInstant().toEpochMilli();
-            } catch (DateTimeException e) {
+            } catch (DateTimeException | ArithmeticException e) {
                 // try the next format
             }
         }

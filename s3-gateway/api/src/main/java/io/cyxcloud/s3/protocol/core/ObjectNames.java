@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 /** Validates bucket names, object keys and version ids. */
 public final class ObjectNames {
     /** Maximum key length in UTF-8 bytes. */
-    static final int KEY_BYTES_MAX = 1024;
+    public static final int KEY_BYTES_MAX = 1024;
 
     private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 

@@ -153,7 +153,10 @@ public final class RecordCodec {
                         && sizeBytes <= ShardLimits.SHARD_SIZE_BYTES_MAX
                         && shardIndex < RedundancyScheme.SHARDS_MAX
                         && chunkIndex >= 0;
-        if (kind.isEmpty() || !inBounds || !isAt(in, at)) {
+        if (kind.isEmpty()
+                || !inBounds
+                || (kind.get() == RecordKind.TOMBSTONE && sizeBytes != 0)
+                || !isAt(in, at)) {
             return Optional.empty();
         }
         int blockCount = ShardLimits.blockCount(sizeBytes);
@@ -225,7 +228,7 @@ public final class RecordCodec {
         return crcs;
     }
 
-    private static int headerCrc(ByteBuffer record, int start, int blockCount) {
+    static int headerCrc(ByteBuffer record, int start, int blockCount) {
         CRC32C crc = new CRC32C();
         crc.update(record.slice(start, CRC_OFFSET));
         crc.update(record.slice(start + HEADER_BYTES, blockCount * Integer.BYTES));

@@ -1,0 +1,103 @@
+package io.cyxcloud.events.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import org.apache.avro.Schema;
+import org.apache.avro.file.DataFileConstants;
+import org.apache.avro.io.BinaryDecoder;
+import org.apache.avro.io.DecoderFactory;
+import org.apache.commons.compress.compressors.zstandard.ZstdCompressorInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Steps through the entries of an untrusted {@link ContainerFile}, with one block in memory. Unlike
+ * Avro's reader, it checks each length before it allocates, and limits decompression. Not
+ * thread-safe.
+ *
+ * @see <a
+ *     href="https://avro.apache.org/docs/1.12.0/specification/#object-container-files">Format</a>
+ */
+final class ContainerEntries {
+    /** A full block, and one more entry with the largest possible field. */
+    static final int BLOCK_BYTES_MAX = 33 << 20;
+
+    private static final int SCHEMA_BYTES_MAX = 64 << 10;
+    private static final int SCHEMA_TYPES_MAX = 256;
+
+    private final BinaryDecoder file;
+    private final Schema schema;
+    private final byte[] sync;
+    private BinaryDecoder block = decoder(new byte[0]);
+    private long remaining;
+
+    ContainerEntries(byte[] content) throws IOException {
+        file = decoder(content);
+        require(
+                Arrays.equals(fixed(DataFileConstants.MAGIC.length), DataFileConstants.MAGIC),
+                "it has no Avro header");
+        String text = "";
+        String codec = "";
+        for (long count = file.readMapStart();
+                count != 0;
+                count = count > 1 ? count - 1 : file.mapNext()) {
+            String key = new String(Mappings.bytes(file), UTF_8);
+            String value = new String(Mappings.bytes(file), UTF_8);
+            text = key.equals(DataFileConstants.SCHEMA) ? value : text;
+            codec = key.equals(DataFileConstants.CODEC) ? value : codec;
+        }
+        require(codec.equals(DataFileConstants.ZSTANDARD_CODEC), "it does not use Zstandard");
+        require(text.length() <= SCHEMA_BYTES_MAX, "its schema is too large");
+        schema = new Schema.Parser().setValidateDefaults(false).parse(text);
+        var _ = AvroLengths.checkSchema(schema, SCHEMA_TYPES_MAX);
+        sync = fixed(DataFileConstants.SYNC_SIZE);
+    }
+
+    Schema schema() {
+        return schema;
+    }
+
+    /** Returns a decoder from which the caller must read one entry; null at the end. */
+    @Nullable BinaryDecoder next() throws IOException {
+        while (remaining <= 0) {
+            if (file.isEnd()) {
+                return null;
+            }
+            remaining = file.readLong();
+            byte[] plain;
+            try (var in =
+                    new ZstdCompressorInputStream(new ByteArrayInputStream(Mappings.bytes(file)))) {
+                plain = in.readNBytes(BLOCK_BYTES_MAX + 1);
+            }
+            require(plain.length <= BLOCK_BYTES_MAX, "a block is too large");
+            BinaryDecoder checked = decoder(plain);
+            for (long i = 0; i < remaining; i++) {
+                AvroLengths.check(schema, checked, plain.length);
+            }
+            require(
+                    checked.isEnd() && Arrays.equals(fixed(sync.length), sync),
+                    "a block is corrupt");
+            block = decoder(plain);
+        }
+        remaining--;
+        return block;
+    }
+
+    private byte[] fixed(int count) throws IOException {
+        byte[] bytes = new byte[count];
+        file.readFixed(bytes);
+        return bytes;
+    }
+
+    private static BinaryDecoder decoder(byte[] bytes) {
+        return DecoderFactory.get().binaryDecoder(bytes, null);
+    }
+
+    private static void require(boolean condition, String problem) throws IOException {
+        if (!condition) {
+            throw new IOException(problem);
+        }
+    }
+}
