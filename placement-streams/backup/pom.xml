@@ -9,6 +9,7 @@
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>runtime</artifactId></dependency>
+    <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-metadata</artifactId><scope>test</scope></dependency>

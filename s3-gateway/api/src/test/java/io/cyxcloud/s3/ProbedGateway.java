@@ -22,6 +22,7 @@ import io.cyxcloud.s3.protocol.core.RequestHead;
 import io.cyxcloud.s3.protocol.core.S3Exception;
 import io.cyxcloud.s3.request.Reply;
 import io.cyxcloud.s3.request.RequestContext;
+import io.cyxcloud.s3.request.S3ErrorMapper;
 import io.cyxcloud.testkit.metadata.InMemoryPlacement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -186,7 +187,11 @@ final class ProbedGateway {
             String text = reply instanceof Reply.Document document ? document.text() : "";
             return new Outcome(
                     reply.status(), new TreeMap<>(reply.headers()) + text, List.copyOf(changes));
-        } catch (S3Exception e) {
+        } catch (RuntimeException failure) {
+            S3Exception e = S3ErrorMapper.toS3Exception(failure);
+            if (e == null) {
+                throw failure;
+            }
             return new Outcome(
                     e.error().status(), e.error().code() + ": " + e.text(), List.copyOf(changes));
         } catch (IOException e) {

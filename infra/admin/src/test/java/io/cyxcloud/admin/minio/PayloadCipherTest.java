@@ -3,10 +3,13 @@ package io.cyxcloud.admin.minio;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.testkit.FuzzTarget;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,5 +42,28 @@ class PayloadCipherTest {
             assertThatThrownBy(() -> PayloadCipher.of("secret", cut).decrypt(cut))
                     .isInstanceOf(AdminException.class);
         }
+    }
+
+    /** An input is an admin request's JSON, which is encrypted first, or its ciphertext. */
+    static FuzzTarget adminBodies() throws InterruptedException {
+        PayloadCipher cipher = PayloadCipher.create("secret", PayloadCipher.PBKDF2_AES);
+        List<byte[]> seeds =
+                FuzzTarget.bytes("{\"status\":\"on\",\"members\":[\"a\"],\"other\":null}");
+        return new FuzzTarget(
+                16,
+                seeds,
+                List.of(AdminException.class),
+                input -> {
+                    byte[] message =
+                            input.length > 56 && input[0] != '{' ? input : cipher.encrypt(input);
+                    JsonNode json = MinioCall.parse(cipher.decrypt(message), "status|members");
+                    var _ = MinioCall.isDisabled(MinioCall.text(json, "status"));
+                    var _ = MinioCall.texts(json, "members");
+                });
+    }
+
+    @Test
+    void fuzzTargetAcceptsItsSeeds() throws Exception {
+        adminBodies().checkSeeds();
     }
 }

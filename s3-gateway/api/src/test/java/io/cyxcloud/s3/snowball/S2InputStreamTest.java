@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class S2InputStreamTest {
     /** From Go's S2 writer with minio-go's options. It has short and long repeats. */
-    private static final byte[] STREAM =
+    static final byte[] STREAM =
             Base64.getDecoder()
                     .decode(
                             "/wYAAFMyc1R3TwA+AAB38Vczot0IGGFiY2RlZmc2BwAALTIOAG4VABEHFQBuUqgAEQcZANYJ7vcKGQC3CbF/HQDkFwEYLWJjZGVmZw==");

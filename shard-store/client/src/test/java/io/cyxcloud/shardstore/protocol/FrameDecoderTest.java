@@ -8,7 +8,7 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.testkit.Seeds;
+import io.cyxcloud.testkit.FuzzTarget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -17,7 +17,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -62,9 +61,6 @@ class FrameDecoderTest {
                     new Frame.Trace(
                             12,
                             new TraceContext("0123456789abcdef".repeat(2), "fedcba9876543210")));
-
-    /** Ample space for the unread bytes of 64 cases. */
-    private static final int WIRE_BYTES = 64 << 10;
 
     private static final List<byte[]> ENCODED =
             FRAMES.stream()
@@ -161,87 +157,39 @@ class FrameDecoderTest {
                 .hasMessageContaining("8 to 9");
     }
 
-    /**
-     * Fuzzes the decoder with random bytes and with mutated or truncated frames, checking for
-     * exceptions and buffer leaks. A case takes about a microsecond because one input buffer is
-     * reused and the decoder is called without a channel.
-     */
-    @Test
-    void survivesFuzzing() throws Exception {
-        long seed = Seeds.next();
-        int cases = Integer.getInteger("cases", 1_000_000);
+    /** No input throws or leaks a buffer, and fragmentation does not change the frames. */
+    static FuzzTarget frames() {
+        return new FuzzTarget(
+                4,
+                ENCODED,
+                List.of(),
+                input -> assertThat(decode(input, 7)).isEqualTo(decode(input, input.length)));
+    }
 
-        SplittableRandom random = new SplittableRandom(seed);
-        ByteBuf wire = UnpooledByteBufAllocator.DEFAULT.heapBuffer(WIRE_BYTES, WIRE_BYTES);
+    private static List<Object> decode(byte[] input, int stepBytes) {
+        ByteBuf wire = Unpooled.buffer(input.length);
         FrameDecoder decoder = new FrameDecoder();
         List<Object> frames = new ArrayList<>();
-        int[] seen = new int[2]; // well-formed, malformed
-        for (int done = 0; done < cases; done++) {
-            appendFuzzCase(random, wire);
-            boolean fatal = decodeAll(decoder, wire, frames, seen);
-            if (fatal || random.nextInt(4) == 0) {
-                decoder = new FrameDecoder();
-                wire.clear();
-            } else {
-                wire.discardReadBytes(); // Unread bytes wait for more input, as in a channel.
-            }
-            if (wire.refCnt() != 1) {
-                throw new AssertionError("leaked: -Dseed=" + seed + ", case " + done);
+        for (int at = 0; at < input.length; at += stepBytes) {
+            wire.writeBytes(input, at, Math.min(stepBytes, input.length - at));
+            for (int before = -1; wire.isReadable() && before != wire.readerIndex(); ) {
+                before = wire.readerIndex();
+                decoder.read(wire, frames);
             }
         }
-        wire.release();
-        System.out.printf(
-                "FrameDecoderTest -Dseed=%d: %d cases, %d frames, %d malformed%n",
-                seed, cases, seen[0], seen[1]);
-
-        assertThat(seen[0]).isGreaterThan(cases / 8);
-        assertThat(seen[1]).isGreaterThan(cases / 8);
+        for (Object frame : frames) {
+            if (frame instanceof Frame.Data data) {
+                data.bytes().release();
+            }
+        }
+        frames.removeIf(Frame.Data.class::isInstance);
+        assertThat(wire.release()).as("the last reference").isTrue();
+        return frames;
     }
 
-    /** Appends one fuzz case to the buffer. */
-    private static void appendFuzzCase(SplittableRandom random, ByteBuf wire) {
-        if (random.nextInt(4) == 0) {
-            for (int words = random.nextInt(25); words > 0; words--) {
-                wire.writeLong(random.nextLong());
-            }
-            return;
-        }
-        int start = wire.writerIndex();
-        byte[] frame = ENCODED.get(random.nextInt(ENCODED.size()));
-        wire.writeBytes(frame);
-        for (int changes = random.nextInt(4); changes > 0; changes--) {
-            wire.setByte(start + random.nextInt(frame.length), random.nextInt());
-        }
-        if (random.nextInt(3) == 0) {
-            wire.writerIndex(start + random.nextInt(frame.length));
-        }
-    }
-
-    /**
-     * Drives the decoder as a channel would. Returns whether it reported a connection-level error.
-     */
-    private static boolean decodeAll(
-            FrameDecoder decoder, ByteBuf wire, List<Object> frames, int[] seen) {
-        boolean fatal = false;
-        int before = -1;
-        while (wire.isReadable() && (before != wire.readerIndex() || !frames.isEmpty())) {
-            before = wire.readerIndex();
-            frames.clear();
-            decoder.read(wire, frames);
-            for (Object frame : frames) {
-                if (frame instanceof Frame.Malformed malformed) {
-                    fatal |= malformed.requestId() == 0;
-                    seen[1]++;
-                } else {
-                    seen[0]++;
-                }
-                if (frame instanceof Frame.Data data) {
-                    data.bytes().release();
-                }
-            }
-        }
-        frames.clear();
-        return fatal;
+    @Test
+    void fuzzTargetAcceptsItsSeeds() throws Exception {
+        frames().checkSeeds();
     }
 
     private static List<Frame> read(ByteBuf... pieces) {
