@@ -24,6 +24,9 @@ final class ContainerEntries {
     /** A full block, and one more entry with the largest possible field. */
     static final int BLOCK_BYTES_MAX = 33 << 20;
 
+    /** For all but the last block, because each one costs a decompressor. */
+    private static final int BLOCK_BYTES_MIN = 4 << 10;
+
     private static final int SCHEMA_BYTES_MAX = 64 << 10;
     private static final int SCHEMA_TYPES_MAX = 256;
 
@@ -79,6 +82,7 @@ final class ContainerEntries {
             require(
                     checked.isEnd() && Arrays.equals(fixed(sync.length), sync),
                     "a block is corrupt");
+            require(plain.length >= BLOCK_BYTES_MIN || file.isEnd(), "a block is too small");
             block = decoder(plain);
         }
         remaining--;

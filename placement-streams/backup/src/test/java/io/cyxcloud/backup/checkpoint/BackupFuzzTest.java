@@ -151,7 +151,7 @@ class BackupFuzzTest {
                         container(LoggedRecord.class, record),
                         container(StateRow.class, row));
         return new FuzzTarget(
-                16,
+                80, // a block of the maximum size, and its copy
                 seeds,
                 List.of(UnreadableRecordException.class),
                 input -> {
@@ -252,11 +252,12 @@ class BackupFuzzTest {
     @Test
     void noLengthIsTrusted() throws IOException {
         for (FuzzTarget target : List.of(containers(), exports())) {
+            var strict = new FuzzTarget(16, target.seeds(), target.errors(), target.parser());
             for (byte[] seed : target.seeds()) {
                 for (int at = 0; at + 4 <= seed.length; at++) {
                     // 20 MiB as an Avro number
                     var _ =
-                            target.accepts(
+                            strict.accepts(
                                     ByteBuffer.wrap(seed.clone()).putInt(at, 0x80808014).array());
                 }
             }
@@ -278,5 +279,13 @@ class BackupFuzzTest {
     @Test
     void invalidTextIsDamageAndNotAnOutage() throws IOException {
         assertThat(manifests().accepts("\0\0\0{\177\177\177\177")).isFalse();
+    }
+
+    @Test
+    void emptyBlocksAreRejected() throws IOException {
+        FuzzTarget target = containers();
+        byte[] file = target.seeds().getLast();
+        // Each is a count, a length and the seed's marker, all zero.
+        assertThat(target.accepts(Arrays.copyOf(file, file.length + 2 * 18))).isFalse();
     }
 }
