@@ -92,7 +92,7 @@ public final class StoredKeys {
 
         <T> Optional<T> as(Class<T> type) {
             try {
-                return Optional.of(Json.MAPPER.treeToValue(fields, type));
+                return Optional.of(Json.STORED.treeToValue(fields, type));
             } catch (IOException _) {
                 return Optional.empty();
             }
