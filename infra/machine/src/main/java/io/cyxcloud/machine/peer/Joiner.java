@@ -145,7 +145,11 @@ public final class Joiner {
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
             JoinRequest request =
-new JoinRequest(token.secret(), secretId, applicant.apply(address), RulesRange.SUPPORTED);
+                    new JoinRequest(
+                            token.secret(),
+                            secretId,
+                            applicant.apply(address),
+                            RulesRange.SUPPORTED);
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {

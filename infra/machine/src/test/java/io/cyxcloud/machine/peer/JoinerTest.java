@@ -62,7 +62,9 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-"", new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1), RulesRange.SUPPORTED);
+                        "",
+                        new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1),
+                        RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
                 .hasMessageContaining("already joined");
 

@@ -128,7 +128,7 @@ public final class ManifestChain {
     static void requireFormat(BackupStore archive, int format) throws IOException {
         Optional<String> problem = DataFormat.LOG.problem(format);
         if (problem.isPresent()) {
-            throw new IOException(archive + " " + problem.get());
+            throw new UnsupportedFormatException(archive + " " + problem.get());
         }
     }
 

@@ -9,6 +9,7 @@ import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.UnsupportedFormatException;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.backup.restore.RestorePlan;
@@ -56,7 +57,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupFuzzTest {
     private static final LogId LOG = new LogId(0, "a");
     private static final List<Class<?>> ERRORS =
-            List.of(OperatorException.class, UnreadableRecordException.class);
+            List.of(
+                    OperatorException.class,
+                    UnreadableRecordException.class,
+                    UnsupportedFormatException.class);
     private static final Bytes EVENT =
             Bytes.copyOf(
                     AvroCodec.forEvents(ObjectCommand.class)
