@@ -103,13 +103,20 @@ public final class UsageCommand implements Callable<Integer> {
     private int report(KafkaAccess kafka, String prefix) throws IOException {
         Predicate<Day> inMonth = day -> day.value().startsWith(prefix);
         UsageStatements all = new UsageStatements(kafka);
-        List<UsageStatement> statements = new ArrayList<>(all.read(inMonth).statements());
+        ClosedDays closed = all.read(inMonth);
+        List<UsageStatement> statements = new ArrayList<>(closed.statements());
         if (open) {
             statements.addAll(all.provisional(YearMonth.parse(prefix), System.currentTimeMillis()));
         }
         Map<String, String> names = userNames(kafka);
         List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
         Terminal.write(spec, text(lines, names));
+        List<Day> missing = new UsageLog(kafka).firstDay().map(closed::missing).orElse(List.of());
+        if (!missing.isEmpty()) {
+            throw new OperatorException(
+                    "the totals lack the days %s, whose statements are lost, or whose events expired before 'usage close' ran"
+                            .formatted(missing));
+        }
         if (statements.isEmpty()) {
             spec.commandLine()
                     .getErr()

@@ -53,6 +53,9 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     // A disk is under /tmp, as in a trial. The state can be rebuilt from the log.
                     case "org.apache.kafka.streams.processor.internals.StateDirectory" ->
                             says(event, "Using an OS temp directory");
+                    // Two brokers create one of Kafka's own topics at once.
+                    case "kafka.server.DefaultAutoTopicCreationManager" ->
+                            says(event, "TOPIC_ALREADY_EXISTS");
                     // Both ends close a TLS connection at once, as when two machines stop.
                     case "io.vertx.core.net.impl.ConnectionBase" ->
                             says(event, "SSLEngine closed already");

@@ -73,6 +73,9 @@ public final class ManifestChain {
             if (!json.path("format").isInt()) {
                 throw new OperatorException(name + " is damaged: it has no format version");
             }
+            if (!json.path("format").isInt()) {
+                throw new OperatorException(name + " is damaged: it has no format");
+            }
             requireFormat(archive, json.path("format").asInt());
             StepManifest manifest = Json.STORED.treeToValue(json, StepManifest.class);
             if (manifest.number() != number) {

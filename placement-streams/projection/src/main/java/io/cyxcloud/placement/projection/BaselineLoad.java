@@ -90,7 +90,10 @@ final class BaselineLoad {
         Map<TopicPartition, Long> next = new HashMap<>(positions);
         steps.forEach((partition, step) -> {
             next.put(partition, step.to());
-            if (step.from() > 0 && step.from() < step.to()) {
+            // No state replaces a lost statement, so a new projection lacks it too.
+            boolean lacksRows =
+                    step.from() > 0 || partition.topic().equals(Topics.USAGE_EVENTS.name());
+            if (lacksRows && step.from() < step.to()) {
                 SkippedOffsets.report("the projection", partition, step.from(), step.to());
             }
         });

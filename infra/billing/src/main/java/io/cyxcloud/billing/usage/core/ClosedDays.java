@@ -7,6 +7,7 @@ import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Folds usage events into the final daily statements. An interrupted close yields no statement, and
@@ -63,6 +65,22 @@ public final class ClosedDays {
     /** Returns the last closed day. */
     public Optional<Day> last() {
         return closed.isEmpty() ? Optional.empty() : Optional.of(closed.lastKey());
+    }
+
+    /**
+     * Returns the wanted days before the last closed one that have no statement, from the cluster's
+     * first day on.
+     */
+    public List<Day> missing(Day first) {
+        if (closed.isEmpty()) {
+            return List.of();
+        }
+        return Stream.iterate(
+                        Collections.min(List.of(first, closed.firstKey())),
+                        day -> day.compareTo(closed.lastKey()) < 0,
+                        day -> day.plus(1))
+                .filter(day -> requested.test(day) && !closed.containsKey(day))
+                .toList();
     }
 
     public Optional<DayClosed> end(Day day) {

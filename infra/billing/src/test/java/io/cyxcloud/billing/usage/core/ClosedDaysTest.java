@@ -40,6 +40,18 @@ class ClosedDaysTest {
         assertThat(days.statements().getFirst().lines()).containsExactly(usage(20));
     }
 
+    @Test
+    void namesTheDaysWithoutAStatement() {
+        assertThat(days.missing(DAY.plus(-1))).isEmpty();
+        days.apply(end(1, 0));
+        assertThat(days.missing(DAY)).isEmpty();
+
+        days.apply(new DayClosed(command(2), DAY.plus(2), 0, Map.of(), 0));
+
+        assertThat(days.missing(DAY.plus(-1))).containsExactly(DAY.plus(-1), DAY.plus(1));
+        assertThat(days.missing(DAY.plus(5))).containsExactly(DAY.plus(1));
+    }
+
     private static UsageRecorded line(int command, long byteHours) {
         return new UsageRecorded(command(command), DAY, usage(byteHours));
     }
