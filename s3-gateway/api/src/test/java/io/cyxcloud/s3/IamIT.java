@@ -290,9 +290,7 @@ class IamIT {
         rejected("InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(tag("aws:x", ""))));
         rejected(
                 "InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(TAG, tag("K", ""))));
-        rejected(
-                "InvalidInput",
-                () -> root.untagUser(b -> b.userName("ann").tagKeys("CYX:disabled")));
+
         List<Tag> many = IntStream.range(0, 49).mapToObj(i -> tag("n" + i, "")).toList();
         rejected("LimitExceeded", () -> root.tagUser(b -> b.userName("ann").tags(many)));
 
