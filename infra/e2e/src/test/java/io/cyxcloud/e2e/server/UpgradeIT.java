@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades to {@link NextRelease} from this build, or from the launcher in upgrade.from. */
 @Tag("faults")
-@Tag("long")
 class UpgradeIT {
     /** The default of the AWS SDK for Java. */
     private static final int SDK_ATTEMPTS = 4;
@@ -37,6 +36,8 @@ class UpgradeIT {
     private static final int DISKS_PER_MACHINE = 2;
 
     @TempDir private Path directory;
+    private final @Nullable Path old =
+            Optional.ofNullable(System.getProperty("upgrade.from")).map(Path::of).orElse(null);
     private final List<Throwable> failedRequests = new ArrayList<>();
 
     private interface Step {
@@ -44,9 +45,34 @@ class UpgradeIT {
     }
 
     @Test
+    void theEarlierReleaseReadsWhatItsSuccessorWroteBeforeACrash() throws Exception {
+        List<Integer> sizes = List.of(100, 200_000);
+        try (TestServer server = new TestServer(directory.resolve("m1"));
+                TestBucketClient s3 = server.client(NextRelease.REFUSED_PREFIX + "bucket")) {
+            server.addDisks(1);
+            start(server, old);
+            server.stop();
+
+            start(server, NextRelease.install(directory.resolve("next")));
+            s3.createBucket();
+            sizes.forEach(size -> s3.put("checkpointed-" + size, size));
+            var _ = server.output("log", "checkpoint");
+            sizes.forEach(size -> s3.put("logged-" + size, size));
+            server.kill();
+
+            start(server, old);
+            for (int size : sizes) {
+                for (String key : List.of("checkpointed-" + size, "logged-" + size)) {
+                    assertThat(s3.get(key)).isEqualTo(TestBucketClient.content(key, size));
+                }
+            }
+            var _ = server.output("log", "checkpoint");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void serversUnderLoadUpgradeRollBackAndFinalize() throws Exception {
-        Path old =
-                Optional.ofNullable(System.getProperty("upgrade.from")).map(Path::of).orElse(null);
         Path next = NextRelease.install(directory.resolve("next"));
         try (ServerCluster cluster = new ServerCluster(directory)) {
             cluster.install(old);
@@ -106,6 +132,12 @@ class UpgradeIT {
             assertThat(modificationTimes(third)).isEqualTo(before);
             assertThat(failedRequests).isEmpty();
         }
+    }
+
+    private static void start(TestServer server, @Nullable Path launcher) throws IOException {
+        server.install(launcher);
+        server.start(server.loopbackOptions());
+        server.awaitReady();
     }
 
     private void restart(ServerCluster cluster, @Nullable Path launcher, Machine... machines)

@@ -243,6 +243,11 @@ public final class TestServer implements AutoCloseable {
     public Result run(String... arguments) throws IOException, InterruptedException {
         Path output = directory.resolve("command.out");
         Path errors = directory.resolve("command.err");
+        // Commands prefer the server in ./data to any others that this user runs.
+        Path data = directory.resolve("data");
+        if (isAlive()) {
+            Files.createSymbolicLink(data, Path.of("."));
+        }
         Process command =
                 builder(List.of(arguments), TestInstallation.SHORT_LIVED)
                         .redirectOutput(output.toFile())
@@ -255,6 +260,7 @@ public final class TestServer implements AutoCloseable {
             return new Result(command.exitValue(), read(output), read(errors));
         } finally {
             command.destroyForcibly();
+            Files.deleteIfExists(data);
         }
     }
 
