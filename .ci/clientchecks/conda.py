@@ -16,6 +16,8 @@ ENVIRONMENTS = {
     "analysts": "python-confluent-kafka=2.13 fastavro httpx attrs cachetools authlib",
     "minio-py": "minio=7.2.20",
     "actionlint": "actionlint=1.7",
+    "s3-tests": "boto3=1.43 pyyaml munch gevent isodate requests pytz httplib2 lxml pytest"
+    " pytest-timeout pytest-xdist",
 }
 CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
 ROOT = os.path.abspath(os.environ.get("CYX_CONDA") or os.path.join(CACHE, "cyxcloud", "clients"))

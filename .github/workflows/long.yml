@@ -30,12 +30,7 @@ jobs:
         uses: actions/checkout@v5
         with: {repository: ceph/s3-tests, path: target/ceph}
       - uses: ./.github/actions/setup
-      - if: matrix.part == 's3-tests'
-        run: |
-          .github/in-debian sh -c 'python3 -m venv target/python &&
-            target/python/bin/pip install -r target/ceph/requirements.txt pytest-timeout pytest-xdist'
       - run: .github/in-debian .ci/long "$PART"
         env:
           PART: ${{ matrix.part }}
           S3_TESTS_DIR: /src/target/ceph
-          S3_TESTS_PYTHON: /src/target/python/bin/python

@@ -33,7 +33,7 @@ import software.sava.core.accounts.Signer;
         named = "litesvm.home",
         matches = ".+",
         disabledReason =
-                "it downloads 46 MB and needs Node.js 20: mvn verify -Psolana -pl infra/billing -am")
+                "it downloads 46 MB and needs Node.js 20: .ci/long settlement")
 class SolanaVmIT {
     private static final String MACHINE = "litesvm@1.6.0";
 
