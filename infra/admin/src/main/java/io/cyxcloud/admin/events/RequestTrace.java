@@ -3,6 +3,7 @@ package io.cyxcloud.admin.events;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.EventStream;
+import io.cyxcloud.admin.api.MinioEndpoint;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.access.Traffic;
 import io.cyxcloud.events.codec.UnknownSchemaException;
@@ -12,7 +13,6 @@ import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.iam.IamApi;
 import io.cyxcloud.s3.protocol.core.Operation;
-import io.cyxcloud.s3.request.MinioApi;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -63,7 +63,7 @@ final class RequestTrace implements EventFeed.Sink {
     private static String operation(String given) {
         Stream<String> names =
                 given.startsWith("minio:")
-                        ? MinioApi.OPERATIONS.stream().map("minio:"::concat)
+                        ? Stream.of(MinioEndpoint.values()).map(one -> "minio:" + one.operation())
                         : given.contains(":")
                                 ? IamApi.operations()
                                 : Stream.of(Operation.values()).map(Operation::text);

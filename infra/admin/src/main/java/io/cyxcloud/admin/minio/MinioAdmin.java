@@ -2,6 +2,7 @@ package io.cyxcloud.admin.minio;
 
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.Caller;
+import io.cyxcloud.admin.api.MinioEndpoint;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.s3.auth.core.AccessKeyLimiter;
 import io.cyxcloud.s3.auth.core.Authentication;
@@ -88,7 +89,7 @@ public final class MinioAdmin implements MinioApi {
             AccessKeyLimiter limits)
             throws IOException {
         try {
-            Handler handler = handler(head);
+            MinioEndpoint endpoint = MinioEndpoint.of(head).orElseThrow(() -> notImplemented(head));
             var unchecked = new Authentication.Anonymous(new PayloadMode.Unsigned());
             byte[] content =
                     body.lengthBytes() > 0 || body.isSelfDelimiting()
@@ -96,9 +97,9 @@ public final class MinioAdmin implements MinioApi {
                             : new byte[0];
             Caller caller = authenticate(head, content, peer, context.requestId());
             context.set(caller.credential());
-            context.setOperation("minio", operation(head));
+            context.setOperation("minio", endpoint.operation());
             context.begin(limits);
-            return run(handler, new MinioCall(caller, cluster, identities, content));
+            return run(handler(endpoint), new MinioCall(caller, cluster, identities, content));
         } catch (RuntimeException e) {
             return MinioException.of(e).reply(head.path(), context.requestId());
         } catch (InterruptedException e) {
@@ -152,44 +153,37 @@ public final class MinioAdmin implements MinioApi {
         }
     }
 
-    private static String operation(RequestHead head) {
-        return head.path().substring(head.path().lastIndexOf('/') + 1);
-    }
-
-    private static Handler handler(RequestHead head) {
-        if (!OPERATIONS.contains(operation(head))) {
-            throw notImplemented(head);
-        }
-        return switch (head.method() + " " + head.path().replaceFirst("^/minio/admin/v[34]/", "")) {
-            case "PUT add-user" -> MinioUsers::add;
-            case "DELETE remove-user" -> MinioUsers::remove;
-            case "GET list-users" -> MinioUsers::list;
-            case "GET user-info" -> MinioUsers::info;
-            case "PUT set-user-status" -> MinioUsers::setStatus;
-            case "PUT update-group-members" -> MinioGroups::update;
-            case "GET groups" -> MinioGroups::list;
-            case "GET group" -> MinioGroups::info;
-            case "PUT set-group-status" -> MinioGroups::setStatus;
-            case "PUT add-canned-policy" -> MinioPolicies::put;
-            case "DELETE remove-canned-policy" -> MinioPolicies::remove;
-            case "GET list-canned-policies" -> MinioPolicies::list;
-            case "GET info-canned-policy" -> MinioPolicies::info;
-            case "PUT set-user-or-group-policy" -> MinioAttachments::set;
-            case "POST idp/builtin/policy/attach" -> call -> MinioAttachments.update(call, true);
-            case "POST idp/builtin/policy/detach" -> call -> MinioAttachments.update(call, false);
-            case "GET idp/builtin/policy-entities" -> MinioAttachments::entities;
-            case "PUT add-service-account" -> ServiceAccounts::add;
-            case "POST update-service-account" -> ServiceAccounts::update;
-            case "DELETE delete-service-account" -> ServiceAccounts::remove;
-            case "GET info-service-account", "GET info-access-key" -> ServiceAccounts::info;
-            case "GET list-service-accounts" -> ServiceAccounts::list;
-            case "GET list-access-keys-bulk" -> ServiceAccounts::listByUser;
-            case "PUT set-bucket-quota" -> MinioUsage::setQuota;
-            case "GET get-bucket-quota" -> MinioUsage::quota;
-            case "GET accountinfo" -> MinioUsage::account;
-            case "GET datausageinfo" -> MinioUsage::data;
-            case "GET info" -> MinioUsage::servers;
-            default -> throw notImplemented(head);
+    private static Handler handler(MinioEndpoint endpoint) {
+        return switch (endpoint) {
+            case ADD_USER -> MinioUsers::add;
+            case REMOVE_USER -> MinioUsers::remove;
+            case LIST_USERS -> MinioUsers::list;
+            case USER_INFO -> MinioUsers::info;
+            case SET_USER_STATUS -> MinioUsers::setStatus;
+            case UPDATE_GROUP_MEMBERS -> MinioGroups::update;
+            case GROUPS -> MinioGroups::list;
+            case GROUP -> MinioGroups::info;
+            case SET_GROUP_STATUS -> MinioGroups::setStatus;
+            case ADD_CANNED_POLICY -> MinioPolicies::put;
+            case REMOVE_CANNED_POLICY -> MinioPolicies::remove;
+            case LIST_CANNED_POLICIES -> MinioPolicies::list;
+            case INFO_CANNED_POLICY -> MinioPolicies::info;
+            case SET_USER_OR_GROUP_POLICY -> MinioAttachments::set;
+            case ATTACH -> call -> MinioAttachments.update(call, true);
+            case DETACH -> call -> MinioAttachments.update(call, false);
+            case POLICY_ENTITIES -> MinioAttachments::entities;
+            case ADD_SERVICE_ACCOUNT -> ServiceAccounts::add;
+            case UPDATE_SERVICE_ACCOUNT -> ServiceAccounts::update;
+            case DELETE_SERVICE_ACCOUNT -> ServiceAccounts::remove;
+            case INFO_SERVICE_ACCOUNT, INFO_ACCESS_KEY -> ServiceAccounts::info;
+            case LIST_SERVICE_ACCOUNTS -> ServiceAccounts::list;
+            case LIST_ACCESS_KEYS_BULK -> ServiceAccounts::listByUser;
+            case SET_BUCKET_QUOTA -> MinioUsage::setQuota;
+            case GET_BUCKET_QUOTA -> MinioUsage::quota;
+            case ACCOUNTINFO -> MinioUsage::account;
+            case DATAUSAGEINFO -> MinioUsage::data;
+            case INFO -> MinioUsage::servers;
+            case TIER, TIER_STATS -> MinioUsage::tiers;
         };
     }
 

@@ -171,6 +171,12 @@ final class MinioUsage {
         return rows;
     }
 
+    /** There are no remote tiers: all storage classes are on the cluster's own disks. */
+    static Reply tiers(MinioCall call) {
+        call.requireAny(ClusterApi.STATUS);
+        return MinioCall.json(List.of());
+    }
+
     static Reply servers(MinioCall call) throws IOException, InterruptedException {
         call.requireAny(ClusterApi.STATUS);
         return MinioCall.json(

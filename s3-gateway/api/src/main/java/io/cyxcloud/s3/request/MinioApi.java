@@ -5,7 +5,6 @@ import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.protocol.core.Peer;
 import io.cyxcloud.s3.protocol.core.RequestHead;
 import java.io.IOException;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +13,6 @@ public interface MinioApi {
     Pattern PATHS =
             Pattern.compile(
                     "(?s)/minio/((admin|kms|metrics|storage|peer|lock|bootstrap|grid|grid/lock)/v\\d+|(v2|prometheus)/metrics|webrpc)(/.*)?");
-
-    /** The last path segments of the calls that are served. They name them in the access log. */
-    List<String> OPERATIONS =
-            List.of(
-                    """
-                    accountinfo add-canned-policy add-service-account add-user attach
-                    datausageinfo delete-service-account detach get-bucket-quota group groups info
-                    info-access-key info-canned-policy info-service-account list-access-keys-bulk
-                    list-canned-policies list-service-accounts list-users policy-entities
-                    remove-canned-policy remove-user set-bucket-quota set-group-status
-                    set-user-or-group-policy set-user-status update-group-members
-                    update-service-account user-info\
-                    """
-                            .split("\\s", -1));
 
     /** Returns whether a request is for one of these APIs. Plain health checks never get here. */
     static boolean isAddressed(RequestHead head, @Nullable String bucket) {
