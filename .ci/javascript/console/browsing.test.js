@@ -110,6 +110,7 @@ test('a user with one prefix keeps its actions there, and only there', async () 
       'Refresh, Show deleted, Upload files, Upload directory, Create directory, Download as zip, Delete selected, Download',
     );
     await assertControls(tab, 'object', {key: 'home/a.csv'}, 'Download, Share, Delete, Edit metadata');
+    assert.deepEqual(await texts(tab, '.crumbs [href]'), ['Buckets', 'home']);
   });
 });
 
@@ -147,6 +148,7 @@ test('controls that need a second permission are offered only with it', async ()
     ),
     {Effect: 'Deny', Action: ['admin:ListNotificationTargets', 'admin:ListPolicyTemplates'], Resource: '*'},
     {Effect: 'Deny', Action: 's3:DeleteObject', Resource: arn + '/top.txt'},
+    {Effect: 'Deny', Action: 's3:AbortMultipartUpload', Resource: '*'},
   ]);
   await as(user, async tab => {
     const assertFields = async (control, selector, expected) => {
@@ -164,11 +166,38 @@ test('controls that need a second permission are offered only with it', async ()
     await assertFields('Add to group', 'select', [own]);
     await tab.open('bucket', {bucket: Bucket});
     assert.deepEqual([await tab.has('Add CORS rule'), await tab.has('Add notification')], [true, false]);
+    await assertFields('Add lifecycle rule', '.field:has([type=number]) label', [
+      'Delete objects after days',
+      'Delete old versions after days',
+    ]);
     await assertFields('Edit policy', 'select', []);
     for (const key of ['top.txt', 'home/d']) {
       await tab.open('history', {bucket: Bucket, key});
       assert.equal(await tab.has('Purge'), key !== 'top.txt');
     }
+  });
+});
+
+test('no link or form leads to a certain denial', async () => {
+  const deny = (Action, Resource, Condition) => ({...allow(Action, Resource, Condition), Effect: 'Deny'});
+  const user = await createUser('lister', [
+    allow(['s3:ListBucket', 's3:DeleteObject'], [arn, arn + '/*']),
+    allow(['admin:StartMigration', 'admin:SetReplicationTarget', 'admin:*Snapshot*'], '*'),
+    deny('s3:ListBucket', arn, {StringLike: {'s3:prefix': '?*'}}),
+    deny(['cyx:*', 'iam:ListAccessKeys'], '*'),
+  ]);
+  await as(user, async tab => {
+    assert.deepEqual(await texts(tab, '[href="#/keys"]'), []);
+    await assertControls(tab, 'objects', {}, 'Refresh, Settings, Delete selected');
+    assert.deepEqual(await texts(tab, 'tbody [href]'), []);
+    assert.deepEqual([await tab.has('Select top.txt'), await tab.has('Select home/')], [true, false]);
+    await assertControls(tab, 'jobs', {prefix: 'none'}, '');
+    await tab.open('snapshots', {bucket: await createBucket('unread')});
+    await tab.click('Take a snapshot');
+    await tab.fill('Name', 'closed');
+    await tab.submit('Create');
+    await tab.find('Delete closed');
+    assert.equal(await tab.has('closed'), false);
   });
 });
 

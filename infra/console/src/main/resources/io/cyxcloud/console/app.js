@@ -2,6 +2,7 @@
 import {can, el, every, get, href, moment, problem, refresh, request, session} from './page.js';
 import {slider} from './moment.js';
 import {SECTIONS} from './pages.js';
+import {permissions} from './permissions.js';
 import {empty, field, form, heading, input, loading, toast} from './ui.js';
 
 const STATUS_POLL_MS = 5000;
@@ -79,8 +80,12 @@ async function showState() {
   });
 }
 
-function begin(description) {
+async function begin(description) {
   Object.assign(session, description);
+  if (!session.root && !session.temporary) {
+    const may = await permissions(['listOwnKeys'], ['user:' + session.name]);
+    session.allowed = session.allowed.filter(id => id !== 'listOwnKeys' || may(id));
+  }
   bar.hidden = false;
   document.getElementById('user').textContent = session.name;
   if (!can('listOwnKeys')) document.getElementById('user').removeAttribute('href');
@@ -120,7 +125,7 @@ async function signIn() {
         el('button', {class: 'primary'}, 'Sign in'),
         async values => {
           await request('sign-in', {accessKey: values.accessKey.trim(), secret: values.secret.trim()});
-          begin(await request('session'));
+          await begin(await request('session'));
         },
       ),
       el('p', {class: 'quiet-text'}, 'Use your S3 key pair. The server prints the root key pair when it first starts.'),

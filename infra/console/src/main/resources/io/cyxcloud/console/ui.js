@@ -45,6 +45,17 @@ export function lazy(load) {
   return element;
 }
 
+export const note = message => el('p', {class: 'quiet-text'}, message);
+
+/** Like `lazy`, but a denial is a note and not an error. */
+export const ifAllowed = (subject, load) =>
+  lazy(() =>
+    load().catch(failure => {
+      if (failure.status !== 403) throw failure;
+      return note(`Your policies do not allow reading ${subject}.`);
+    }),
+  );
+
 /** Replaces an element's content if it differs, and keeps the focus and the tables' scroll positions. */
 export function update(element, content) {
   const next = el('div', {}, content);

@@ -95,6 +95,13 @@ public record Caller(
                 requestId);
     }
 
+    /** Returns whether the caller's own policies leave an S3 action possible somewhere. */
+    public boolean mayBeAllowed(String action) {
+        return !isDenied(action, "*")
+                && (!credential.requester().isMember()
+                        || credential.policies().mayAllow(action.toLowerCase(Locale.ROOT)));
+    }
+
     /** Returns whether the caller's policies allow an action, such as {@code admin:GetStatus}. */
     public boolean isAllowed(String action, String resource) {
         return verdict(action, resource) == Verdict.ALLOWED

@@ -182,6 +182,17 @@ public final class S3Permissions {
         return authorizer.allows(bucket, List.of(new RequiredPermission(action, key, null, false)));
     }
 
+    /** Like {@link RequestAuthorizer#mayDelegate}, for an action on a key. */
+    public boolean mayDelegate(Action action, String key) {
+        return authorizer.mayDelegate(
+                bucket, List.of(RequiredPermission.onObject(action, key, null)));
+    }
+
+    /** Returns whether actions are allowed on every key. */
+    public boolean allowsOnEveryKey(Action... actions) {
+        return authorizer.allows(bucket, RequiredPermission.onEveryKey("", actions));
+    }
+
     /** Like {@link RequestAuthorizer#offers}. For a listing, the key is the prefix. */
     public boolean offers(Action action, String key) {
         return authorizer.offers(
@@ -191,10 +202,14 @@ public final class S3Permissions {
                         : RequiredPermission.forListing(action, key.replaceFirst("\\*\\z", "")));
     }
 
-    /** Returns whether a bucket action is possible under some name that is not taken. */
+    /**
+     * Returns whether a bucket action is possible under some name that is not taken, or an object
+     * action in some bucket without a policy.
+     */
     public boolean offersInNewBucket(Action action) {
-        return !action.onObject()
-                && authorizer
+        return action.onObject()
+                ? caller.mayBeAllowed(action.policyName())
+                : authorizer
                         .bucketNames(action)
                         .anyMatch(name -> name.contains("*") || metadata.bucket(name).isEmpty());
     }

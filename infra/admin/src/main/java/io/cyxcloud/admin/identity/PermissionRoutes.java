@@ -55,6 +55,16 @@ public final class PermissionRoutes {
                     UserApi.DELETE_OWN_KEY,
                     UserApi.DELETE_KEY.action());
 
+    /** What a lifecycle rule can do, and the action that must not be denied to its author. */
+    private static final Map<String, Action> RULE_ACTIONS =
+            Map.of(
+                    "lifecycle:Expiration",
+                    Action.DELETE_OBJECT,
+                    "lifecycle:NoncurrentVersionExpiration",
+                    Action.DELETE_OBJECT_VERSION,
+                    "lifecycle:AbortIncompleteMultipartUpload",
+                    Action.ABORT_MULTIPART_UPLOAD);
+
     private final AdminCluster cluster;
     private final Caller caller;
     private final Map<String, Endpoint<?, ?>> endpoints = new HashMap<>();
@@ -87,6 +97,7 @@ public final class PermissionRoutes {
         for (String action : query.actions()) {
             if (!endpoints.containsKey(action)
                     && Action.named(action).isEmpty()
+                    && !RULE_ACTIONS.containsKey(action)
                     && !action.equals(AdminActions.CREATE_TENANT)) {
                 throw AdminException.invalid(
                         "unknown action %s; expected one such as s3:GetObject or createSnapshot"
@@ -119,28 +130,58 @@ public final class PermissionRoutes {
         String owner = bucket == null ? account : bucket.bucket().owner();
         String key = path.length == 1 ? "*" : path[1];
         return action ->
-                Action.named(action)
-                        .map(one ->
-                                bucket != null
-                                        && (alias.snapshot() == null || readsSnapshot(one))
-                                        && bucket.offers(one, key))
-                        .orElseGet(() ->
-                                mayCall(action, PolicyRequest.arn(name), owner)
-                                        && !isDeniedPurge(action, bucket, key));
+                RULE_ACTIONS.containsKey(action)
+                        ? bucket != null && bucket.mayDelegate(RULE_ACTIONS.get(action), key)
+                        : Action.named(action)
+                                .map(one ->
+                                        bucket != null
+                                                && (alias.snapshot() == null
+                                                        || readsSnapshot(one, bucket, key))
+                                                && bucket.offers(one, key))
+                                .orElseGet(() ->
+                                        mayCall(action, PolicyRequest.arn(name), owner)
+                                                && (bucket == null
+                                                        || passesS3Checks(
+                                                                action,
+                                                                bucket,
+                                                                key,
+                                                                path.length > 1)));
     }
 
-    private static boolean isDeniedPurge(String id, @Nullable S3Permissions bucket, String key) {
-        return id.equals("purgeObject")
-                && bucket != null
-                && bucket.isDenied(
-                        List.of(
-                                RequiredPermission.onObject(Action.DELETE_OBJECT, key, null),
-                                RequiredPermission.onEveryVersion(
-                                        Action.DELETE_OBJECT_VERSION, key)));
+    /** Covers the checks of handlers that a caller cannot derive from single S3 actions. */
+    private static boolean passesS3Checks(
+            String id, S3Permissions bucket, String key, boolean isBelowBucket) {
+        var list =
+                RequiredPermission.forListing(
+                        Action.LIST_BUCKET_AS_OF, key.replaceFirst("\\*\\z", ""));
+        var read = RequiredPermission.onObject(Action.GET_OBJECT_AS_OF, key, null);
+        return switch (id) {
+            case "purgeObject" ->
+                    !bucket.isDenied(
+                            List.of(
+                                    RequiredPermission.onObject(Action.DELETE_OBJECT, key, null),
+                                    RequiredPermission.onEveryVersion(
+                                            Action.DELETE_OBJECT_VERSION, key)));
+            case "listDeletedKeys" -> !isBelowBucket || !bucket.isDenied(List.of(list));
+            case "undelete" -> !isBelowBucket || !bucket.isDenied(List.of(list, read));
+            case "forkBucket" ->
+                    bucket.allowsOnEveryKey(
+                                    Action.GET_OBJECT,
+                                    Action.GET_OBJECT_TAGGING,
+                                    Action.GET_OBJECT_ANNOTATION)
+                            && (!bucket.hasAcls()
+                                    || bucket.allows(Action.PUT_BUCKET_OWNERSHIP_CONTROLS, null));
+            default -> true;
+        };
     }
 
-    private static boolean readsSnapshot(Action action) {
-        return action == Action.LIST_BUCKET || action.policyName().startsWith("s3:GetObject");
+    private static boolean readsSnapshot(Action action, S3Permissions bucket, String key) {
+        return action == Action.LIST_BUCKET
+                ? bucket.offers(Action.LIST_BUCKET_VERSIONS, key)
+                        && bucket.offers(Action.LIST_BUCKET_AS_OF, key)
+                : action.policyName().startsWith("s3:GetObject")
+                        && bucket.offers(Action.GET_OBJECT_VERSION, key)
+                        && bucket.offers(Action.GET_OBJECT_AS_OF, key);
     }
 
     private boolean mayCall(String id, String arn, String account) {

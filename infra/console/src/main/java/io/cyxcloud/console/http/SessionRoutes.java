@@ -68,8 +68,7 @@ final class SessionRoutes {
                 caller.credential().arn(),
                 caller.credential().root(),
                 login.sessionToken() != null,
-                !caller.credential().requester().isMember()
-                        || caller.credential().policies().mayAllow("cyx:listbucketasof"),
+                caller.mayBeAllowed("cyx:ListBucketAsOf"),
                 login.expiresMs(),
                 login.csrfToken(),
                 admin.endpoints().stream()

@@ -2,12 +2,14 @@
 import {deletedBuckets, undelete} from '../history/undelete.js';
 import {icon} from '../icons.js';
 import {bytes, can, el, get, go, href, localTime, number, refresh} from '../page.js';
-import {permissions, SETTINGS} from '../permissions.js';
+import {DIRECTORY, permissions, SETTINGS} from '../permissions.js';
 import {child, children, s3, s3Xml, text, xml} from '../s3.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, table, toast} from '../ui.js';
 
 /** The usage endpoint takes this many names. */
 const PAGE_SIZE = 100;
+/** A user who reads some keys may be able to list their prefix. */
+const CONTENT = [...DIRECTORY, 's3:GetObject'];
 const LOCKING = ['s3:PutBucketVersioning', 's3:PutBucketObjectLockConfiguration'];
 
 /** The label, its style and its explanation. */
@@ -68,7 +70,7 @@ export async function buckets(container, {prefix = '', after, deleted}, signal) 
   const names = rows.map(row => row.name);
   const [usage, may] = await Promise.all([
     usageOf(names, signal),
-    permissions([SETTINGS, 's3:DeleteBucket', 's3:CreateBucket', 'undelete'], names, signal),
+    permissions([CONTENT, SETTINGS, 's3:DeleteBucket', 's3:CreateBucket', 'undelete'], names, signal),
   ]);
   const next = text(listing, 'ContinuationToken');
   const filter = el(
@@ -125,7 +127,13 @@ function columns(usage, may) {
   return [
     {
       title: 'Name',
-      cell: row => el('a', {class: 'named', href: href('objects', {bucket: row.name})}, icon('bucket'), row.name),
+      cell: row =>
+        el(
+          'a',
+          {class: 'named', href: CONTENT.some(action => may(action, row.name)) && href('objects', {bucket: row.name})},
+          icon('bucket'),
+          row.name,
+        ),
     },
     {title: 'Access', cell: row => exposureBadge(usage.get(row.name))},
     {

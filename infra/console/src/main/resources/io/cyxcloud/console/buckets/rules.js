@@ -48,13 +48,18 @@ export const LIFECYCLE = {
           .join('; '),
     },
   ],
-  fields: () => [
+  effects: [
+    'lifecycle:Expiration',
+    'lifecycle:NoncurrentVersionExpiration',
+    'lifecycle:AbortIncompleteMultipartUpload',
+  ],
+  fields: may => [
     el('p', {class: 'reason'}, 'A rule also applies to the objects that already exist.'),
     field('Name', input('id', {required: true})),
     field('Prefix', input('prefix'), 'Leave it empty for all objects.'),
-    days('current', 'Delete objects after days'),
-    days('noncurrent', 'Delete old versions after days'),
-    days('uploads', 'Abort incomplete uploads after days'),
+    may('lifecycle:Expiration') && days('current', 'Delete objects after days'),
+    may('lifecycle:NoncurrentVersionExpiration') && days('noncurrent', 'Delete old versions after days'),
+    may('lifecycle:AbortIncompleteMultipartUpload') && days('uploads', 'Abort incomplete uploads after days'),
   ],
   build: values =>
     xml(
@@ -154,10 +159,10 @@ export const NOTIFICATIONS = {
 };
 
 /** Renders a list of rules. Rules that the form cannot express are kept as they are, and can be edited as XML. */
-export async function rules(kind, bucket, reload, mayChange) {
+export async function rules(kind, bucket, reload, may) {
   const stored = await load(bucket, kind.setting);
   const list = [...(stored?.children ?? [])];
-  if (!mayChange)
+  if (!may(kind.action))
     return list.length ? table(kind.noun + 's', kind.columns, list) : empty(`There are no ${kind.noun}s.`);
   const source = root => (root ? serialize(root) : '');
 
@@ -185,7 +190,7 @@ export async function rules(kind, bucket, reload, mayChange) {
     dialog({
       title: 'Add a ' + kind.noun,
       action: 'Add',
-      content: await kind.fields(),
+      content: await kind.fields(may),
       submit: values => write([...list, kind.build(values)]),
     });
   const remove = rule =>

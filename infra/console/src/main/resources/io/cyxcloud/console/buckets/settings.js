@@ -11,6 +11,7 @@ const GIB = 2 ** 30;
 const ACTIONS = [
   HISTORY,
   [CORS, LIFECYCLE, NOTIFICATIONS].map(kind => kind.action),
+  LIFECYCLE.effects,
   's3:PutBucketVersioning',
   's3:PutBucketObjectLockConfiguration',
   's3:PutBucketPolicy',
@@ -55,7 +56,7 @@ export async function settings(container, {bucket}, signal) {
       ['Lifecycle', LIFECYCLE],
       ['CORS', CORS],
       ['Notifications', NOTIFICATIONS],
-    ].map(([title, kind]) => part(title, (_, reload) => rules(kind, bucket, reload, may(kind.action)))),
+    ].map(([title, kind]) => part(title, (_, reload) => rules(kind, bucket, reload, may))),
   );
 }
 

@@ -1,4 +1,5 @@
 // The history of a prefix or of one key: changes between two moments, and restores.
+import {directoryOf} from '../objects/names.js';
 import {bytes, card, el, get, go, href, plural, post, refresh, time} from '../page.js';
 import {HISTORY, nameIn, permissions, READ_PAST, RESTORE, withPermissions} from '../permissions.js';
 import {children, child, s3Url, s3Xml, text} from '../s3.js';
@@ -17,7 +18,12 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
   const listed = await s3Xml('GET', {signal}).catch(failure =>
     failure.status === 403 ? null : Promise.reject(failure),
   );
-  const buckets = children(child(listed, 'Buckets'), 'Bucket');
+  const buckets = children(child(listed, 'Buckets'), 'Bucket')
+    .slice(0, BUCKET_LINKS_MAX)
+    .map(one => text(one, 'Name'));
+  const needed = [...HISTORY, 'getHistoryDiff'];
+  const inBucket = await permissions(needed, buckets, signal);
+  const names = buckets.filter(name => inBucket(needed, name));
   const chooser = el(
     'div',
     {class: 'card chooser'},
@@ -27,7 +33,7 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
         el(
           'datalist',
           {id: 'history-buckets'},
-          buckets.map(one => el('option', {value: text(one, 'Name')})),
+          names.map(value => el('option', {value})),
         ),
         field('Prefix', input('prefix', {value: prefix})),
       ],
@@ -36,12 +42,7 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     ),
   );
   if (!bucket) {
-    const names = buckets.slice(0, BUCKET_LINKS_MAX).map(one => text(one, 'Name'));
-    const needed = [...HISTORY, 'getHistoryDiff'];
-    const inBucket = await permissions(needed, names, signal);
-    const links = names
-      .filter(name => inBucket(needed, name))
-      .map(name => el('a', {class: 'button', href: href('history', {bucket: name})}, name));
+    const links = names.map(name => el('a', {class: 'button', href: href('history', {bucket: name})}, name));
     return container.replaceChildren(
       heading('History'),
       chooser,
@@ -57,10 +58,15 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
     );
   }
 
+  const directory = {bucket, prefix: key ? directoryOf(key) : prefix};
   const [{fromMs}, {fromMs: ownMs, nowMs}, may] = await Promise.all([
     get('history/window', {}, signal),
     get('history/window', {bucket, prefix: key ?? prefix}, signal),
-    permissions([RESTORE, 'restoreHistory', 'purgeObject'], [nameIn(bucket, {key, prefix}), bucket], signal),
+    permissions(
+      [RESTORE, 's3:ListBucket', 'restoreHistory', 'purgeObject'],
+      [nameIn(bucket, {key, prefix}), nameIn(bucket, directory), bucket],
+      signal,
+    ),
   ]);
   const firstMs = Math.max(ownMs, fromMs + Math.min(MARGIN_MS, Math.floor((nowMs - fromMs) / 10)));
   const range = {fromMs: firstMs, toMs: nowMs};
@@ -105,7 +111,8 @@ export async function history(container, {bucket, prefix = '', key}, signal) {
   container.replaceChildren(
     heading(
       `History of ${bucket}/${key ?? prefix}`,
-      el('a', {class: 'button', href: href('objects', {bucket, prefix})}, 'Objects'),
+      may('s3:ListBucket', nameIn(bucket, directory)) &&
+        el('a', {class: 'button', href: href('objects', directory)}, 'Objects'),
       button('Refresh', refresh),
       Boolean(key) && may('purgeObject') && button('Purge', () => purge(bucket, key), {class: 'danger'}),
     ),
@@ -174,13 +181,16 @@ const download = (bucket, key, asOf, state, may) =>
 export const differences = (request, signal, columns = []) =>
   paged(
     [
-      {title: 'Key', cell: ({key}) => el('a', {href: href('history', {bucket: request.bucket, key})}, key)},
+      {
+        title: 'Key',
+        cell: ({key, may}) => el('a', {href: may(HISTORY) && href('history', {bucket: request.bucket, key})}, key),
+      },
       {title: 'Change', cell: one => badge(one.before ? (one.after ? 'changed' : 'deleted') : 'added')},
       ...columns,
     ],
     after =>
       get('history/diff', {...request, after}, signal).then(async page => [
-        await withPermissions(RESTORE, request.bucket, page.changes, signal),
+        await withPermissions([HISTORY, RESTORE], request.bucket, page.changes, signal),
         page.next,
       ]),
   );

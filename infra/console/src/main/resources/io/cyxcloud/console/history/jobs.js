@@ -6,6 +6,7 @@ import {permissions} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, heading, input, live, table} from '../ui.js';
 import {steps} from './tables.js';
 
+const REPLICATED = ['', 'Tagging', 'Annotation'].flatMap(part => ['s3:GetObject' + part, 's3:GetObjectVersion' + part]);
 const RESTORE = {
   controls: ({result}, bucket, control) =>
     result?.skipped > 0 &&
@@ -84,7 +85,8 @@ const columns = may => [
   {title: 'Actions', unseen: true, cell: job => controls(job, may)},
 ];
 
-export function jobs(container, {prefix, after}, signal) {
+export async function jobs(container, {prefix, after}, signal) {
+  const somewhere = await permissions(['cyx:ImportObject', REPLICATED], ['*'], signal);
   const results = el('div');
   const list = live(async () => {
     const page = await get('jobs', {prefix, after}, signal);
@@ -100,8 +102,10 @@ export function jobs(container, {prefix, after}, signal) {
   container.replaceChildren(
     heading(
       'Jobs',
-      can('startMigration') && button('Migrate buckets', () => migrate(results, signal)),
-      can('addReplicationTarget') && button('Replicate a bucket', addTarget),
+      can('startMigration') &&
+        somewhere('cyx:ImportObject') &&
+        button('Migrate buckets', () => migrate(results, signal)),
+      can('addReplicationTarget') && somewhere(REPLICATED) && button('Replicate a bucket', addTarget),
     ),
     results,
     el('div', {class: 'card'}, list),

@@ -4,7 +4,7 @@ import {HISTORY, permissions, READ_PAST, RESTORE} from '../permissions.js';
 import {actions, button, confirm, dialog, empty, field, form, heading, input, lazy, styleSheet, table} from '../ui.js';
 import {differences, restore} from './history.js';
 
-const FORK = ['forkBucket', ...HISTORY, ...READ_PAST, 's3:GetObjectTagging', 's3:GetObjectAnnotation'];
+const FORK = ['forkBucket', ...HISTORY];
 const ACTIONS = [
   FORK,
   RESTORE,
@@ -15,7 +15,7 @@ const ACTIONS = [
   'getHistoryDiff',
   'restoreHistory',
 ];
-const mayFork = may => may(FORK) && may('s3:CreateBucket', '*');
+const mayFork = may => may(FORK) && may(['s3:CreateBucket', 's3:PutObject'], '*');
 
 export async function snapshots(container, {bucket}, signal) {
   await styleSheet('history/history.css');
@@ -37,10 +37,9 @@ export async function snapshots(container, {bucket}, signal) {
       ),
     );
   }
-  const [{entries, schedule}, may] = await Promise.all([
-    get('snapshots', {bucket}, signal),
-    permissions(ACTIONS, [bucket, '*'], signal),
-  ]);
+  const {entries, schedule} = await get('snapshots', {bucket}, signal);
+  const forks = entries.filter(one => one.fork).map(one => one.alias);
+  const may = await permissions(ACTIONS, [bucket, '*', ...forks], signal);
   const progress = el('div');
   container.replaceChildren(
     heading(
@@ -68,7 +67,11 @@ const columns = (bucket, may, progress, signal) => [
   {
     title: 'Name',
     cell: one => [
-      el('a', {href: href('objects', {bucket: one.alias})}, one.name),
+      el(
+        'a',
+        {href: (one.fork ? may('s3:ListBucket', one.alias) : may(HISTORY)) && href('objects', {bucket: one.alias})},
+        one.name,
+      ),
       ' ',
       one.fork && el('span', {class: 'badge'}, 'fork'),
       isLocked(one) && el('p', {class: 'quiet-text'}, 'locked until ' + time(one.lockedUntilMs)),
@@ -93,7 +96,7 @@ function controls(snapshot, locked, may, progress, signal) {
     control(['restoreHistory', ...HISTORY, ...RESTORE], 'Restore', () =>
       restore({bucket: snapshot.bucket, to: snapshot.name}, snapshot.name, progress, signal),
     ),
-    mayFork(may) && control(FORK, 'Fork', () => fork(snapshot.bucket, snapshot.name)),
+    mayFork(may) && control(READ_PAST, 'Fork', () => fork(snapshot.bucket, snapshot.name)),
     control('lockSnapshot', 'Lock', () => lock(snapshot)),
     !locked &&
       control('deleteSnapshot', 'Delete', () =>

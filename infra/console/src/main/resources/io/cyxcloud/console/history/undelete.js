@@ -34,7 +34,7 @@ export function deletedKeys(bucket, directory, prefix, signal) {
     {
       title: 'Name',
       cell: row =>
-        row.isDirectory
+        row.isDirectory && row.may('s3:ListBucket')
           ? el(
               'a',
               {class: 'object-key directory', href: href('objects', {bucket, prefix: row.key, deleted: 'true'})},

@@ -9,8 +9,8 @@ import {
   empty,
   field,
   heading,
+  ifAllowed,
   input,
-  lazy,
   select,
   styleSheet,
   table,
@@ -108,7 +108,7 @@ export function heldPolicies(kind, name) {
         },
       }),
     );
-  const list = lazy(async () => {
+  const list = ifAllowed('these policies', async () => {
     const {policies: rows} = await get(path, {name});
     permitted = await permissions(['put', 'delete', 'attach', 'detach'].map(endpoint), [
       `${kind.toLowerCase()}:${name}`,

@@ -52,7 +52,8 @@ async function create() {
   } catch (failure) {
     toast(new Error(`Created ${name}, but ${failure.message}`));
   }
-  go(can('getUser') ? 'user' : 'users', {name});
+  const onUser = await permissions(['getUser'], ['user:' + name]);
+  go(onUser('getUser') ? 'user' : 'users', {name});
 }
 
 export async function users(container, {search = '', after}, signal) {

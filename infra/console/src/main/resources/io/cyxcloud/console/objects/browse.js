@@ -3,7 +3,7 @@ import {exposureBadge, usageOf} from '../buckets/list.js';
 import {deletedKeys} from '../history/undelete.js';
 import {fileIcon, icon} from '../icons.js';
 import {bytes, el, go, href, localTime, number, plural, problem, queryString, refresh} from '../page.js';
-import {HISTORY, nameIn, permissions, SETTINGS, withPermissions} from '../permissions.js';
+import {DIRECTORY, HISTORY, nameIn, permissions, SETTINGS, withPermissions} from '../permissions.js';
 import {s3} from '../s3.js';
 import {actions, button, dialog, empty, field, form, heading, input, styleSheet, table, toast} from '../ui.js';
 import {directoryReader} from './directory.js';
@@ -15,18 +15,21 @@ import './tray.js';
 
 const TYPING_MS = 150;
 const RELOAD_MS = 2000;
+/** Any of these puts something on the page of an object. */
+const OBJECT = ['s3:GetObject', 's3:ListBucketVersions'];
 
 /** `prefix` is the directory and, after its last slash, the start of the names to list. */
 export async function objects(container, {bucket, prefix = '', deleted, filter = '', sort = 'key'}, signal) {
   if (!bucket) return go('buckets');
   const directory = directoryOf(prefix);
   const list = keyList({bucket, prefix, deleted, filter, sort}, signal);
-  const [may] = await Promise.all([
+  const [may, path] = await Promise.all([
     permissions(
       [HISTORY, SETTINGS, 's3:GetObject', 's3:PutObject', 'listDeletedKeys'],
       [nameIn(bucket, {prefix}), `${bucket}/${directory}`, bucket],
       signal,
     ),
+    crumbs(bucket, directory, signal),
     styleSheet('objects/objects.css'),
     list.reload(),
   ]);
@@ -37,13 +40,13 @@ export async function objects(container, {bucket, prefix = '', deleted, filter =
   if (!directory && !isSnapshot)
     usageOf([bucket], signal).then(usage => exposure.append(exposureBadge(usage.get(bucket))));
   container.replaceChildren(
-    crumbs(bucket, directory),
+    path,
     heading(
       directory ? visible(directory.slice(directoryOf(directory.slice(0, -1)).length)) : bucket,
       exposure,
       button('Refresh', refresh),
       hasHistory &&
-        may('s3:ListBucket') &&
+        may(['s3:ListBucket', 'listDeletedKeys']) &&
         el(
           'a',
           {class: 'button', href: href('objects', {bucket, prefix, deleted: deleted ? null : 'true'})},
@@ -261,6 +264,7 @@ function keyList(view, signal) {
     const row = {...entry, name: name.trim() ? name : `"${name}"`};
     row.box =
       row.may('s3:DeleteObject') &&
+      (!row.isDirectory || row.may('s3:ListBucket')) &&
       el('input', {
         type: 'checkbox',
         'aria-label': 'Select ' + name,
@@ -287,7 +291,9 @@ function keyList(view, signal) {
           'a',
           {
             class: row.isDirectory ? 'named object-key directory' : 'named object-key',
-            href: row.isDirectory ? href('objects', {bucket, prefix: row.key}) : href('object', {bucket, key: row.key}),
+            href: row.isDirectory
+              ? DIRECTORY.some(row.may) && href('objects', {bucket, prefix: row.key})
+              : OBJECT.some(row.may) && href('object', {bucket, key: row.key}),
           },
           row.isDirectory ? icon('directory') : fileIcon(row.key),
           row.name,
@@ -323,7 +329,7 @@ function keyList(view, signal) {
     body.setAttribute('aria-busy', 'true');
     previous.disabled = following.disabled = true; // Their cursors may belong to another view.
     const found = await reader.page(view, tokens.at(-1), current).catch(failure => ({failure, entries: []}));
-    const entries = await withPermissions(['s3:GetObject', 's3:DeleteObject'], bucket, found.entries, current);
+    const entries = await withPermissions([DIRECTORY, OBJECT, 's3:DeleteObject'], bucket, found.entries, current);
     if (current.aborted) return;
     body.removeAttribute('aria-busy');
     page = found;

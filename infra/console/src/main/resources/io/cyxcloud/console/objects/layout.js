@@ -1,6 +1,6 @@
 // The card that shows where the shards of an object are.
 import {bytes, card, el, get, number, plural} from '../page.js';
-import {button, lazy} from '../ui.js';
+import {button, ifAllowed} from '../ui.js';
 
 function shardMap(chunk) {
   const cells = [];
@@ -92,6 +92,6 @@ export function layoutCard({bucket, key, version}, signal) {
   const load = async position => (await get('objects/layout', {bucket, key, version, ...position}, signal)).body;
   return card(
     'Shard locations',
-    lazy(async () => layout(await load({stream: 0, chunk: 0}), load)),
+    ifAllowed('the locations', async () => layout(await load({stream: 0, chunk: 0}), load)),
   );
 }

@@ -1,8 +1,7 @@
 // The card that shows and edits a version's retention and legal hold.
 import {card, el, time} from '../page.js';
 import {s3, s3Xml, text, xml} from '../s3.js';
-import {button, confirm, dialog, field, input, pairs, select, toast} from '../ui.js';
-import {ifAllowed, note} from './properties.js';
+import {button, confirm, dialog, field, ifAllowed, input, note, pairs, select, toast} from '../ui.js';
 
 const NO_LOCK = Symbol('the bucket has no Object Lock');
 

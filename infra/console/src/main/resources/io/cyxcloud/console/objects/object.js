@@ -19,6 +19,7 @@ const LIFETIMES = [
 ];
 const ACTIONS = [
   HISTORY,
+  's3:GetObject',
   's3:GetObjectVersion',
   's3:PutObject',
   's3:DeleteObject',
@@ -45,11 +46,12 @@ const HEAD_FAILURES = {
 export async function object(container, {bucket, key, version: named}, signal) {
   if (!bucket || !key) return go('objects', {bucket});
   const version = named || undefined;
-  const [{headers: head, failure}, may] = await Promise.all([
+  const [{headers: head, failure}, may, path] = await Promise.all([
     s3('HEAD', {bucket, key, query: {versionId: version}, headers: {'x-amz-checksum-mode': 'ENABLED'}, signal}).catch(
       cause => ({failure: cause}),
     ),
     permissions(ACTIONS, [`${bucket}/${key}`, bucket], signal),
+    crumbs(bucket, key, signal),
     styleSheet('objects/objects.css'),
   ]);
   const target = {bucket, key, version, may};
@@ -62,7 +64,7 @@ export async function object(container, {bucket, key, version: named}, signal) {
   if (failure) {
     const reason = HEAD_FAILURES[failure.status];
     container.replaceChildren(
-      crumbs(bucket, key),
+      path,
       heading(title, history),
       reason ? el('div', {class: 'card'}, empty(reason)) : problem(failure),
       versionsCard(target),
@@ -73,14 +75,14 @@ export async function object(container, {bucket, key, version: named}, signal) {
     if ((await remove(bucket, [key])) && !signal.aborted) go('objects', {bucket, prefix: directoryOf(key)});
   };
   container.replaceChildren(
-    crumbs(bucket, key),
+    path,
     heading(
       title,
       downloadLink(target, {class: 'button primary'}),
       may('createShareLink') && button('Share', () => share(target)),
       history,
       version
-        ? el('a', {class: 'button', href: href('object', {bucket, key})}, 'Current version')
+        ? may('s3:GetObject') && el('a', {class: 'button', href: href('object', {bucket, key})}, 'Current version')
         : may('s3:DeleteObject') && button('Delete', erase, {class: 'danger'}),
     ),
     el(

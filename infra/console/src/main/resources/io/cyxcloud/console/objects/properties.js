@@ -1,7 +1,7 @@
 // The cards that show and edit an object's tags and metadata.
 import {ApiError, bytes, card, el, go} from '../page.js';
 import {child, children, s3, text, xml} from '../s3.js';
-import {button, dialog, field, input, lazy, pairs, toast} from '../ui.js';
+import {button, dialog, field, ifAllowed, input, note, pairs, toast} from '../ui.js';
 import {
   COPY_BYTES_MAX,
   SYSTEM_HEADERS,
@@ -13,17 +13,6 @@ import {
   subresource,
   toOctets,
 } from './rewrite.js';
-
-export const note = message => el('p', {class: 'quiet-text'}, message);
-
-/** Like `lazy`, but a denial is a note and not an error. */
-export const ifAllowed = (subject, load) =>
-  lazy(() =>
-    load().catch(failure => {
-      if (failure.status !== 403) throw failure;
-      return note(`Your policies do not allow reading ${subject}.`);
-    }),
-  );
 
 /** Returns an editor of names and values. Its method `entries` returns them, or throws if a name is repeated. */
 function pairEditor(noun, initial, normalize = name => name) {

@@ -49,7 +49,7 @@ const serverMs = async () => (await get('history/window').catch(() => null))?.no
 async function prepareUndo(bucket, keys, prefixes, sinceMs) {
   const untilMs = sinceMs && (await serverMs());
   const scope = keys.length === 1 && !prefixes.length ? {key: keys[0]} : {prefix: commonPrefix([...keys, ...prefixes])};
-  const may = await permissions([UNDELETE, 'undelete'], [nameIn(bucket, scope), bucket]);
+  const may = await permissions(UNDELETE, [nameIn(bucket, scope), bucket]);
   return untilMs && may(UNDELETE) && may('undelete', bucket)
     ? () => undelete({bucket, ...scope, sinceMs, untilMs})
     : null;

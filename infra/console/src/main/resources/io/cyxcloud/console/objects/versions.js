@@ -1,10 +1,9 @@
 // The card that lists the versions of a key.
 import {bytes, card, el, go, href, localTime, time} from '../page.js';
 import {s3, s3Xml} from '../s3.js';
-import {actions, button, confirm, table, toast} from '../ui.js';
+import {actions, button, confirm, ifAllowed, note, table, toast} from '../ui.js';
 import {listVersions} from './listing.js';
 import {downloadLink} from './names.js';
-import {ifAllowed, note} from './properties.js';
 import {COPY_BYTES_MAX, copySource, restatedHeaders} from './rewrite.js';
 
 const PAGE_VERSIONS = 20;
