@@ -170,7 +170,7 @@ class DeploymentIT {
                     .contains(secret);
             assertThat(host.run("dpkg --listfiles cyxcloud"))
                     .contains("/usr/share/man/man1/cyxcloud.1.gz", "completions/cyxcloud");
-            assertThat(host.run("cat /opt/cyxcloud/NOTICE")).contains("Apache Kafka", "MIT");
+            assertThat(host.run("cat /opt/cyxcloud/NOTICE")).contains("Apache Kafka", "Zstandard");
 
             String before = host.run(pid);
             assertThat(host.run("mv %1$s saved; dpkg -i *.deb; mv saved %1$s".formatted(SECRET)))
@@ -179,10 +179,14 @@ class DeploymentIT {
             var _ = host.run("echo '# edited' >> /etc/default/cyxcloud; dpkg -i *.deb; " + compare);
             assertThat(host.run(pid)).isNotEqualTo(before);
 
+            var _ = host.run("cyxcloud mb s3://kept; cyxcloud mv s3://first/NOTICE s3://kept/");
+            var _ = host.run("cyxcloud rb s3://first");
+            compare = compare.replace("first", "kept");
             var _ = host.run("dpkg --remove cyxcloud; grep edited /etc/default/cyxcloud");
             assertThat(host.run(pid)).isEqualTo("0\n");
             var _ = host.run("dpkg --purge cyxcloud; test ! -e /opt/cyxcloud");
             var _ = host.run("dpkg -i *.deb; systemctl start cyxcloud; " + compare);
+            assertThat(host.run("cyxcloud ls")).contains("kept").doesNotContain("first");
             assertThat(host.run("cat " + SECRET)).contains(secret);
         }
     }
