@@ -94,14 +94,6 @@ public final class EventTail<T> implements AutoCloseable {
     }
 
     /**
-     * Returns whether the topic existed when the tail was created. If not, the tail never delivers
-     * a record.
-     */
-    public boolean topicExists() {
-        return !reader.assignment().isEmpty();
-    }
-
-    /**
      * Moves the tail to offset 0, and returns it. Reading then throws {@link LogGapException} if
      * any record is missing. For consumers that fold the whole topic.
      */

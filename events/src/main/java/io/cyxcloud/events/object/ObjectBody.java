@@ -1,7 +1,6 @@
 package io.cyxcloud.events.object;
 
 import io.cyxcloud.events.value.Bytes;
-import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
@@ -118,11 +117,6 @@ public sealed interface ObjectBody {
                         "entry %d of %d bytes at offset %d is outside %s"
                                 .formatted(index, lengthBytes, offsetBytes, shape));
             }
-        }
-
-        /** Returns the pack's only chunk. */
-        public ChunkId chunk() {
-            return new ChunkId(pack, 0);
         }
     }
 

@@ -33,7 +33,6 @@ final class SimMeasurements {
     long readBytes;
     long writtenBytes;
     long lostChunks;
-    long losses;
     long nodeLosses;
     long diskLosses;
     long nodesFailed;

@@ -56,11 +56,6 @@ public final class AdminOptions {
         return connection().map(S3Connection::endpoint);
     }
 
-    /** Returns whether any option selects or configures a cluster. */
-    public boolean isGiven() {
-        return cluster.isGiven() || !aws.given().isEmpty();
-    }
-
     /** Returns whether an option, rather than the environment, selects an endpoint. */
     public boolean isEndpointGiven() {
         return aws.given().selectsEndpoint();

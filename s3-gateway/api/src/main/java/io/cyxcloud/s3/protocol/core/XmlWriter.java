@@ -58,6 +58,16 @@ public final class XmlWriter {
         return this;
     }
 
+    /** Writes a parsed element with its descendants. */
+    public XmlWriter copy(XmlElement element) {
+        if (element.children().isEmpty()) {
+            return text(element.name(), element.text());
+        }
+        open(element.name());
+        element.children().forEach(this::copy);
+        return close();
+    }
+
     public XmlWriter text(String element, String text) {
         open(element);
         escape(text);

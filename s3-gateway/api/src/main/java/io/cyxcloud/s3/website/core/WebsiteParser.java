@@ -43,23 +43,13 @@ public final class WebsiteParser {
         XmlElement root = XmlElement.parse(document, ROOT);
         var _ = read(root);
         XmlWriter xml = XmlWriter.document(ROOT);
-        root.children().forEach(child -> write(xml, child));
+        root.children().forEach(xml::copy);
         return xml.finish();
     }
 
     /** Parses a document that passed {@link #check}. */
     public static Website parse(byte[] document) {
         return read(XmlElement.parse(document, ROOT));
-    }
-
-    private static void write(XmlWriter xml, XmlElement element) {
-        if (element.children().isEmpty()) {
-            xml.text(element.name(), element.text());
-        } else {
-            xml.open(element.name());
-            element.children().forEach(child -> write(xml, child));
-            xml.close();
-        }
     }
 
     private static Website read(XmlElement root) {

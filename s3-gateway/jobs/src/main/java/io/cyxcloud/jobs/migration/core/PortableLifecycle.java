@@ -181,17 +181,7 @@ public record PortableLifecycle(@Nullable String document, List<String> losses) 
 
     private static String document(List<XmlElement> rules) {
         XmlWriter xml = XmlWriter.document(ROOT);
-        rules.forEach(rule -> write(rule, xml));
+        rules.forEach(xml::copy);
         return xml.finish();
-    }
-
-    private static void write(XmlElement element, XmlWriter xml) {
-        if (element.children().isEmpty()) {
-            xml.text(element.name(), element.text());
-        } else {
-            xml.open(element.name());
-            element.children().forEach(child -> write(child, xml));
-            xml.close();
-        }
     }
 }
