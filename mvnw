@@ -138,7 +138,10 @@ esac
 
 # apply MVNW_REPOURL and calculate MAVEN_HOME
 # maven home pattern: ~/.m2/wrapper/dists/{apache-maven-<version>,maven-mvnd-<version>-<platform>}/<hash>
-[ -z "${MVNW_REPOURL-}" ] || distributionUrl="$MVNW_REPOURL$_MVNW_REPO_PATTERN${distributionUrl#*"$_MVNW_REPO_PATTERN"}"
+# Changed for CyxCloud: distributionUrl is Apache's download site, which has another layout than a repository.
+mavenVersion="${distributionUrl%-bin.zip}"
+mavenVersion="${mavenVersion##*/apache-maven-}"
+[ -z "${MVNW_REPOURL-}" ] || distributionUrl="$MVNW_REPOURL${_MVNW_REPO_PATTERN}apache-maven/$mavenVersion/${distributionUrl##*/}"
 distributionUrlName="${distributionUrl##*/}"
 distributionUrlNameMain="${distributionUrlName%.*}"
 distributionUrlNameMain="${distributionUrlNameMain%-bin}"
@@ -185,7 +188,11 @@ case "${MVNW_PASSWORD:+has-password}" in
 has-password) [ -n "${MVNW_USERNAME-}" ] || MVNW_USERNAME='' MVNW_PASSWORD='' ;;
 esac
 
-if [ -z "${MVNW_USERNAME-}" ] && command -v wget >/dev/null; then
+# Changed for CyxCloud: an installed Maven of any version knows this machine's mirrors and proxies.
+if [ -z "${MVNW_REPOURL-}" ] && command -v mvn >/dev/null && (cd "$TMP_DOWNLOAD_DIR" &&
+  mvn -B -q dependency:copy "-Dartifact=org.apache.maven:apache-maven:$mavenVersion:zip:bin" -DoutputDirectory="$PWD" >&2); then
+  verbose "Downloaded with the installed Maven"
+elif [ -z "${MVNW_USERNAME-}" ] && command -v wget >/dev/null; then
   verbose "Found wget ... using wget"
   wget ${__MVNW_QUIET_WGET:+"$__MVNW_QUIET_WGET"} "$distributionUrl" -O "$TMP_DOWNLOAD_DIR/$distributionUrlName" || die "wget: Failed to fetch $distributionUrl"
 elif [ -z "${MVNW_USERNAME-}" ] && command -v curl >/dev/null; then
