@@ -1,32 +1,19 @@
 package io.cyxcloud.backup.files;
 
+import static io.cyxcloud.backup.files.FileChanges.manifest;
+
 import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.object.ObjectAttributes;
-import io.cyxcloud.events.object.ObjectBody;
-import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.PurgeObject;
-import io.cyxcloud.events.object.ObjectContent;
-import io.cyxcloud.events.object.ObjectIdentity;
-import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.events.value.DiskInfo;
-import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.SystemBucket;
-import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.WrappedKey;
-import io.cyxcloud.ingest.DataPath;
-import io.cyxcloud.ingest.api.StreamWriter;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.ingest.shards.DataPathLog;
@@ -35,9 +22,6 @@ import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.ListQuery;
 import io.cyxcloud.placement.api.query.ListedObject;
 import io.cyxcloud.placement.api.query.ObjectPage;
-import io.cyxcloud.placement.api.query.ObjectReply;
-import io.cyxcloud.placement.api.query.ObjectReply.ObjectRejected;
-import io.cyxcloud.placement.api.query.Rejection;
 import io.cyxcloud.placement.api.row.ObjectRow;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.selection.core.FaultTolerance;
@@ -45,7 +29,6 @@ import io.cyxcloud.placement.selection.core.StandardClass;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,14 +39,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's own {@link BackupStore}. A file is an encrypted, erasure-coded object of the {@link
@@ -75,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterFiles implements BackupStore, AutoCloseable {
     private static final int NAME_BYTES_MAX = 1_024;
-    private static final String REQUESTER = "backup";
-    private static final RequestOrigin ORIGIN = RequestOrigin.system(REQUESTER, SystemBucket.NAME);
 
     private final Metadata metadata;
     private final ClusterView cluster;
@@ -86,8 +63,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     private final ShardInventory inventory;
     private final DiskFiles diskFiles;
     private final OrphanStreams orphans;
-    private final StreamWriter writer;
-    private final int disksMin;
+    private final FileChanges changes;
 
     private interface Call<T> {
         T run() throws IOException;
@@ -100,7 +76,6 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
             ShardClient client,
             KeyRing keys,
             int disksMin) {
-        this.disksMin = disksMin;
         this.metadata = metadata;
         this.cluster = cluster;
         this.log = log;
@@ -109,17 +84,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         this.inventory = ShardInventory.of(client, cluster::map);
         this.diskFiles = new DiskFiles(inventory, keys);
         this.orphans = new OrphanStreams(diskFiles, metadata, client, log, InstantSource.system());
-        // No broker disk gate: a checkpoint is what frees a full broker.
-        var directory = new PlacedChunkDirectory(cluster, metadata);
-        this.writer =
-                new DataPath(
-                                FileStream.INGEST,
-                                directory,
-                                inventory.transport(),
-                                keys,
-                                log,
-                                REQUESTER)
-                        .writer();
+        this.changes = new FileChanges(metadata, cluster, log, inventory, disksMin, keys);
     }
 
     /**
@@ -159,7 +124,9 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         }
         return call(
                 "write " + name,
-                () -> row(name).isEmpty() && write(name, content, new WriteCondition.IfAbsent()));
+                () ->
+                        row(name).isEmpty()
+                                && changes.write(name, content, new WriteCondition.IfAbsent()));
     }
 
     @Override
@@ -169,7 +136,7 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
 
     @Override
     public void delete(String name) throws IOException {
-        var _ = call("delete " + name, () -> purge(name, null));
+        var _ = call("delete " + name, () -> changes.purge(name, null));
         orphans.onDeleted(name);
     }
 
@@ -250,11 +217,11 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
     }
 
     private boolean replace(String name, ObjectRow row, byte[] content) throws IOException {
-        if (!write(name, content, new WriteCondition.IfEtag(row.version().etag()))) {
+        if (!changes.write(name, content, new WriteCondition.IfEtag(row.version().etag()))) {
             return false;
         }
         // After a crash here, the old version expires with the history window.
-        var _ = purge(name, new ExactVersion(row.sequence(), row.id()));
+        var _ = changes.purge(name, new ExactVersion(row.sequence(), row.id()));
         return true;
     }
 
@@ -354,121 +321,6 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
         return Optional.empty();
     }
 
-    /** Stores and commits a stream. Returns false if the condition does not hold. */
-    private boolean write(String name, byte[] content, WriteCondition condition)
-            throws IOException {
-        Metadata pinned = metadata.pinned();
-        // Listed before the commit: once that succeeds, none of these writes can succeed as well.
-        List<StreamShards> earlier = earlierWrites(name);
-        StorageClass storageClass = writableClass();
-        long random = UUID.randomUUID().getLeastSignificantBits();
-        StreamId stream = FileStreamIds.of(name, storageClass, random);
-        StreamManifest stored = store(name, storageClass, stream, content);
-        ObjectReply reply = pinned.execute(commit(name, storageClass, stored, condition));
-        if (reply instanceof ObjectRejected rejected) {
-            // A command that was appended twice may have succeeded the first time.
-            if (row(name).filter(row -> manifest(row).stream().equals(stream)).isPresent()) {
-                return true;
-            }
-            var _ = abandon(stream);
-            if (rejected.reason() != Rejection.PRECONDITION_FAILED
-                    && rejected.reason() != Rejection.NO_SUCH_KEY) {
-                throw new IOException("cannot write " + name + ": " + rejected.detail());
-            }
-            return false;
-        }
-        for (StreamShards other : earlier) {
-            // A stream that this log did not place belongs to another log.
-            if (!metadata.chunks(other.stream(), 0, 1).isEmpty()) {
-                var _ = abandon(other.stream());
-            }
-        }
-        return true;
-    }
-
-    private List<StreamShards> earlierWrites(String name) throws IOException {
-        List<DiskInfo> responsive =
-                inventory.disks().stream().filter(disk -> disk.health().isResponsive()).toList();
-        return new RangeListing(inventory, responsive, FileStreamIds.ofName(name), Set.of()).rest();
-    }
-
-    private StorageClass writableClass() throws IOException {
-        IngestException failure = null;
-        for (StorageClass named : FileStreamIds.CLASSES) {
-            try {
-                StorageClass storageClass = PlacedChunkDirectory.fit(cluster, named, disksMin);
-                writer.requireWritable(storageClass);
-                return storageClass;
-            } catch (IngestException e) {
-                failure = failure == null || named.isStandard() ? e : failure;
-            }
-        }
-        throw new IOException(
-                "cannot write the log's backup, because no storage class fits the cluster. Start or"
-                        + " add disks. "
-                        + Objects.requireNonNull(failure).getMessage(),
-                failure);
-    }
-
-    private StreamManifest store(
-            String name, StorageClass storageClass, StreamId stream, byte[] content)
-            throws IOException {
-        try {
-            return FileStream.write(writer, name, storageClass, stream, content);
-        } catch (IngestException e) {
-            if (e.kind() != IngestException.Kind.KEY) { // That fails before the first shard.
-                var _ = abandon(stream);
-            }
-            throw e;
-        }
-    }
-
-    private static ObjectCommand.ForKey commit(
-            String name,
-            StorageClass storageClass,
-            StreamManifest stream,
-            WriteCondition condition) {
-        // The stream id serves as the ETag: it is unique, and a listing returns it.
-        var version =
-                new ObjectVersion(
-                        new ObjectIdentity(
-                                new VersionId(UUID.randomUUID()), System.currentTimeMillis()),
-                        ObjectContent.withoutParts(
-                                stream.stream().toString(),
-                                Map.of(),
-                                new ObjectBody.Streamed(List.of(stream))),
-                        ObjectAttributes.DEFAULT.withStorageClass(storageClass.name()));
-        return CommitObject.withoutAnnotations(
-                        commandId(), SystemBucket.ID, name, version, condition)
-                .withOrigin(ORIGIN);
-    }
-
-    /** Has the stream's shards deleted, unless it was committed. If this fails, its lease ends. */
-    private CompletableFuture<?> abandon(StreamId stream) {
-        return log.append(new StreamAbandoned(stream, System.currentTimeMillis()));
-    }
-
-    /** Purges one version, or all of them. Returns false if there was none. */
-    private boolean purge(String name, @Nullable ExactVersion version) throws IOException {
-        ObjectReply reply =
-                metadata.execute(
-                        new PurgeObject(
-                                commandId(),
-                                SystemBucket.ID,
-                                name,
-                                version,
-                                REQUESTER,
-                                false,
-                                ORIGIN,
-                                List.of()));
-        if (reply instanceof ObjectRejected rejected
-                && rejected.reason() != Rejection.NO_SUCH_KEY
-                && rejected.reason() != Rejection.NO_SUCH_VERSION) {
-            throw new IOException("cannot delete " + name + ": " + rejected.detail());
-        }
-        return !(reply instanceof ObjectRejected);
-    }
-
     private <T> List<T> objects(String prefix, Function<ListedObject, T> field) {
         List<T> objects = new ArrayList<>();
         ListQuery query = new ListQuery(SystemBucket.ID, prefix, "", "", ListQuery.KEYS_MAX);
@@ -488,14 +340,6 @@ public final class ClusterFiles implements BackupStore, AutoCloseable {
 
     private Optional<ObjectRow> row(String name) {
         return metadata.object(SystemBucket.ID, name);
-    }
-
-    private static StreamManifest manifest(ObjectRow row) {
-        return ((ObjectBody.Streamed) row.version().body()).streams().getFirst();
-    }
-
-    private static CommandId commandId() {
-        return new CommandId(UUID.randomUUID());
     }
 
     /** Reports the operating errors of the metadata, the log and the data path as IOException. */
