@@ -12,7 +12,9 @@ import java.util.Optional;
 import java.util.UUID;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts texts under a cluster secret, as a passphrase locks a key file ({@link KeyLock}). The
@@ -41,6 +43,22 @@ public final class SecretLock {
     /** Returns a public name for the secret, which is the same on all machines of the cluster. */
     public String id() {
         return HexFormat.of().formatHex(MessageDigests.sha256().digest(key.getEncoded()), 0, 8);
+    }
+
+    /** Returns a key for another purpose, in hex. It reveals nothing about this one. */
+    public String derive(String purpose) {
+        return hmac(HexFormat.of().formatHex(key.getEncoded()), purpose);
+    }
+
+    /** Returns the HMAC-SHA-256 of a text. The key and the result are in hex. */
+    public static String hmac(String key, String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(HexFormat.of().parseHex(key), mac.getAlgorithm()));
+            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Returns a random nonce, the ciphertext and its tag, in Base64. */

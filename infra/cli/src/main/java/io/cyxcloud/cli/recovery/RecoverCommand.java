@@ -13,11 +13,13 @@ import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskLabel;
 import io.cyxcloud.machine.disk.DiskSet;
-import io.cyxcloud.machine.disk.RosterFile;
+import io.cyxcloud.machine.disk.RosterCopies;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.runtime.config.ConfigLoader;
@@ -27,6 +29,7 @@ import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.server.machine.Machine;
 import io.cyxcloud.server.machine.MachineOptions;
 import io.cyxcloud.server.machine.Recovery;
+import io.cyxcloud.server.machine.ServerEnvironment;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.restore.LogRecovery;
 import java.io.IOException;
@@ -233,10 +236,15 @@ public final class RecoverCommand implements Callable<Integer> {
         if (disks.size() < directories.size()) {
             throw new OperatorException("list only disks of servers that have an intact disk.json");
         }
-        MachineEntry self =
-                RosterFile.read(disks.getFirst().rosterFile())
-                        .machine(disks.getFirst().name().machine())
-                        .orElseThrow();
+        var copies = new RosterCopies(ServerEnvironment.clusterSecret(System.getenv()));
+        MachineIdentity first = disks.getFirst().label().machine();
+        Roster known =
+                copies.merge(
+                        disks.stream()
+                                .filter(disk ->
+                                        disk.label().machine().cluster().equals(first.cluster()))
+                                .toList());
+        MachineEntry self = known.machine(first.number()).orElseThrow();
         // The S3 port is never opened, but the roster keeps it.
         ConfigLoader settings =
                 broker.settings().setIfAbsent("gateway.port", String.valueOf(self.s3Port()));
@@ -246,58 +254,68 @@ public final class RecoverCommand implements Callable<Integer> {
         List<Path> forShards = new ArrayList<>();
         List<Path> forMetadata = new ArrayList<>();
         for (Disk disk : disks) {
-            if (disk.label().machine().equals(disks.getFirst().label().machine())) {
-                // The first disk's roster may be older than this disk.
+            if (disk.label().machine().equals(first)) {
                 boolean metadataOnly =
-                        DiskSet.readRoster(disk)
-                                .flatMap(roster -> roster.machine(self.number()))
-                                .orElse(self)
-                                .disk(disk.number())
-                                .filter(DiskEntry::metadataOnly)
-                                .isPresent();
+                        self.disk(disk.number()).filter(DiskEntry::metadataOnly).isPresent();
                 (metadataOnly ? forMetadata : forShards).add(disk.root());
             }
         }
         Recovery recovery = new Recovery(disks, lost, isDamaged);
+        List<Disk> members = recovery.members(known);
+        if (!members.contains(disks.getFirst())) {
+            throw new OperatorException(
+                    disks.getFirst() + " has left the cluster. List another disk first");
+        }
+        disks.stream()
+                .filter(disk -> !members.contains(disk))
+                .forEach(disk ->
+                        progress(disk + " has left the cluster, so only its shards are used"));
         if (dryRun) {
             // Opening the machine would update the roster and the keys on its disks.
-            try (DiskSet locked = DiskSet.open(forShards, forMetadata)) {
-                recovery.check(locked.storedRoster(), self.number());
+            try (DiskSet locked = DiskSet.open(forShards, forMetadata, copies.secret())) {
+                recovery.check(locked.storedRoster(), copies, self.number());
                 Path keys =
                         keyFile != null
                                 ? keyFile
                                 : ServerOptions.readableKeyFile(
-                                        disks.stream().map(Disk::keyFile).toList());
+                                        members.stream().map(Disk::keyFile).toList());
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
-                var _ = restoreServer(config, disks, locked.storedRoster(), List::of);
+                var _ = restoreServer(config, disks, members, locked.storedRoster(), List::of);
             }
             return;
         }
         MachineOptions options =
                 new MachineOptions(
                         settings, forShards, forMetadata, "", "", false, System.getenv());
+
+        Process cleaner = RunDirectory.create(System.getenv(), first.id()).deleteKeysOnExit();
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
-            recovery.check(machine.roster(), self.number());
+
+            recovery.check(machine.roster(), copies, self.number());
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
 
             Brokers brokers =
                     () -> {
                         machine.startEmptyLog(recovery);
-                        return ForeignReplicas.directories(disks, machine.roster());
+                        return ForeignReplicas.directories(members, machine.roster());
                     };
-            if (restoreServer(config, disks, machine.roster(), brokers)) {
+            if (restoreServer(config, disks, members, machine.roster(), brokers)) {
                 machine.finishRecovery();
                 progress("Next: start 'cyxcloud server' on every machine.");
             }
+        } finally {
+            cleaner.destroyForcibly(); // The keys are gone, or belong to a running server.
         }
     }
 
     private boolean restoreServer(
-            CyxConfig config, List<Disk> disks, Roster roster, Brokers brokers)
+            CyxConfig config, List<Disk> disks, List<Disk> members, Roster roster, Brokers brokers)
             throws IOException, InterruptedException {
         List<Path> replicas =
-                isDamaged ? ForeignReplicas.all(disks) : ForeignReplicas.directories(disks, roster);
+                isDamaged
+                        ? ForeignReplicas.all(members)
+                        : ForeignReplicas.directories(members, roster);
         if (!dryRun) {
             LogRecovery.replayJournals(replicas);
         }

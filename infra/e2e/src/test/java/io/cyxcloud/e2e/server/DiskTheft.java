@@ -55,7 +55,7 @@ final class DiskTheft {
         var _ = objects.put("large", body.repeat(10_000).getBytes(ISO_8859_1));
         var run = server.local().run();
         assertThat(server.output())
-                .contains("credentials in " + run.credentials(), "encrypts the keys on every disk");
+                .contains("credentials in " + run.credentials(), "does not protect m1-d1");
         forbid(HexFormat.of().parseHex(Files.readString(run.keyFile()).strip().split(" ", -1)[2]));
         for (String key : List.of("pki/ca.key", "endpoint/ca.key")) {
             String pem = Files.readString(run.shared().resolve(key)).replaceAll("-.*-|\\s", "");

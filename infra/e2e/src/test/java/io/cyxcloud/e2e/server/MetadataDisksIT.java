@@ -64,7 +64,7 @@ class MetadataDisksIT {
                     "HEALTHY",
                     "in sync on m1-d4, m1-d5, m1-d6",
                     "any 1 disk",
-                    "encrypts the keys on every disk");
+                    "does not protect m1-d1"); // the run directory is beside the disks
             var _ = server.output("object", "purge", BUCKET, "erased", "--yes", "--now", "--wait");
             for (Path path : server.disks()) {
                 assertThat(Disk.in(path).orElseThrow().log()).doesNotExist();

@@ -9,7 +9,7 @@ import java.util.UUID;
  * A disk in the roster.
  *
  * @param number unique on its machine and never reused; starts at 1
- * @param id random; also in the disk's label
+ * @param id a digest of the random id in the disk's label
  * @param fileSystem equal for the disks of one machine that share a file system
  * @param path the absolute path at which the disk was last seen
  * @param mountPoint where its file system was mounted at that time
@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
  * @param metadataOnly whether it was formatted as a metadata directory, which stores no shards
  * @param secretId names the cluster secret that encrypts its keys; empty if none is known to
+ * @param exposed whether its file system also holds that secret or the decrypted keys
  */
 public record DiskEntry(
         int number,
@@ -28,7 +29,8 @@ public record DiskEntry(
         int logSlot,
         long logStamp,
         boolean metadataOnly,
-        String secretId) {
+        String secretId,
+        boolean exposed) {
     public static final int NO_LOG_SLOT = -1;
 
     public DiskEntry {
@@ -55,10 +57,21 @@ public record DiskEntry(
             int logSlot,
             long logStamp,
             boolean metadataOnly) {
-        this(number, id, state, fileSystem, path, mountPoint, logSlot, logStamp, metadataOnly, "");
+        this(
+                number,
+                id,
+                state,
+                fileSystem,
+                path,
+                mountPoint,
+                logSlot,
+                logStamp,
+                metadataOnly,
+                "",
+                false);
     }
 
-    public DiskEntry withSecretId(String next) {
+    public DiskEntry withSecretId(String next, boolean isExposed) {
         return new DiskEntry(
                 number,
                 id,
@@ -69,7 +82,8 @@ public record DiskEntry(
                 logSlot,
                 logStamp,
                 metadataOnly,
-                next);
+                next,
+                isExposed);
     }
 
     /** Returns the entry in another state. A retired disk stays retired. */
@@ -86,7 +100,8 @@ public record DiskEntry(
                         logSlot,
                         logStamp,
                         metadataOnly,
-                        secretId);
+                        secretId,
+                        exposed);
     }
 
     public DiskEntry withLogSlot(int slot) {
@@ -100,7 +115,8 @@ public record DiskEntry(
                 slot,
                 logStamp,
                 metadataOnly,
-                secretId);
+                secretId,
+                exposed);
     }
 
     /** Returns the entry with a higher stamp. A lower one has no effect. */
@@ -115,7 +131,8 @@ public record DiskEntry(
                 logSlot,
                 Math.max(logStamp, stamp),
                 metadataOnly,
-                secretId);
+                secretId,
+                exposed);
     }
 
     public DiskEntry withLocation(String newFileSystem, String newPath, String newMountPoint) {
@@ -129,6 +146,7 @@ public record DiskEntry(
                 logSlot,
                 logStamp,
                 metadataOnly,
-                secretId);
+                secretId,
+                exposed);
     }
 }

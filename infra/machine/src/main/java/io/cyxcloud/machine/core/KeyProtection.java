@@ -12,40 +12,45 @@ public final class KeyProtection {
 
     private KeyProtection() {}
 
-    /** Returns the ids of the secrets that machines use: several during a change. */
-    public static List<String> secretIds(Roster roster) {
-        return roster.members().stream()
-                .flatMap(machine -> machine.memberDisks().stream())
-                .filter(disk -> disk.state().isWorking() && !disk.secretId().isEmpty())
-                .map(DiskEntry::secretId)
-                .distinct()
-                .toList();
-    }
-
-    /** Returns one sentence for the operator. */
+    /** Returns one line for the operator. */
     public static String describe(Roster roster) {
         Map<String, List<String>> disks = new TreeMap<>();
+        List<String> exposed = new ArrayList<>();
         for (MachineEntry machine : roster.members()) {
             for (DiskEntry disk : machine.memberDisks()) {
                 disks.computeIfAbsent(disk.secretId(), _ -> new ArrayList<>())
                         .add(machine.nameOf(disk).toString());
+                if (disk.exposed()) {
+                    exposed.add(machine.nameOf(disk).toString());
+                }
             }
         }
         if (disks.keySet().stream().allMatch(String::isEmpty)) {
             return "No cluster secret is set, so each disk holds the keys unencrypted.";
         }
-        return disks.size() == 1
-                ? "The cluster secret encrypts the keys on every disk."
-                : disks.entrySet().stream()
-                        .map(group -> describe(group.getKey(), group.getValue()))
-                        .collect(Collectors.joining("; ", "The cluster secret differs: ", "."));
+        String exposure =
+                exposed.isEmpty()
+                        ? ""
+                        : "The cluster secret does not protect %s: the same file system holds the secret or the decrypted keys."
+                                .formatted(list(exposed));
+        if (disks.size() == 1) {
+            return exposed.isEmpty()
+                    ? "The cluster secret encrypts the keys on every disk."
+                    : exposure;
+        }
+        return disks.entrySet().stream()
+                .map(group -> describe(group.getKey(), group.getValue()))
+                .collect(Collectors.joining("; ", "The cluster secret differs: ", ". " + exposure))
+                .strip();
     }
 
     private static String describe(String secretId, List<String> names) {
+        return (secretId.isEmpty() ? "unencrypted keys" : "id " + secretId) + " on " + list(names);
+    }
+
+    private static String list(List<String> names) {
         int shown = Math.min(names.size(), NAMES_SHOWN_MAX);
-        return (secretId.isEmpty() ? "unencrypted keys" : "id " + secretId)
-                + " on "
-                + String.join(", ", names.subList(0, shown))
+        return String.join(", ", names.subList(0, shown))
                 + (shown < names.size() ? " and " + (names.size() - shown) + " more" : "");
     }
 }

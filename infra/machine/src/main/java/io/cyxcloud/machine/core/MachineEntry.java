@@ -129,11 +129,11 @@ public record MachineEntry(
     }
 
     public MachineEntry withAddress(String newAddress) {
-        return changed(newAddress, ports, s3Port, disks);
+        return changed(newAddress, s3Port, disks);
     }
 
-    public MachineEntry withPorts(PortBlock newPorts, int newS3Port) {
-        return changed(address, newPorts, newS3Port, disks);
+    public MachineEntry withS3Port(int newS3Port) {
+        return changed(address, newS3Port, disks);
     }
 
     /** Adds a disk, or replaces the one with its number. */
@@ -144,7 +144,7 @@ public record MachineEntry(
                                 Stream.of(disk))
                         .sorted(Comparator.comparingInt(DiskEntry::number))
                         .toList();
-        return changed(address, ports, s3Port, all);
+        return changed(address, s3Port, all);
     }
 
     /** Changes a disk, if the machine has one with this number. */
@@ -191,13 +191,9 @@ public record MachineEntry(
                 List.copyOf(all.values()));
     }
 
-    private MachineEntry changed(
-            String newAddress, PortBlock newPorts, int newS3Port, List<DiskEntry> newDisks) {
-        boolean same =
-                newAddress.equals(address)
-                        && newPorts.equals(ports)
-                        && newS3Port == s3Port
-                        && newDisks.equals(disks);
+    private MachineEntry changed(String newAddress, int newS3Port, List<DiskEntry> newDisks) {
+        boolean same = newAddress.equals(address) && newS3Port == s3Port && newDisks.equals(disks);
+
         return same
                 ? this
                 : new MachineEntry(
@@ -207,7 +203,7 @@ public record MachineEntry(
                         state,
                         stateVersion,
                         newAddress,
-                        newPorts,
+                        ports,
                         newS3Port,
                         newDisks);
     }

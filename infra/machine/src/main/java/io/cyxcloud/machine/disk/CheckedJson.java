@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 
@@ -55,6 +56,16 @@ public final class CheckedJson {
             return mapping.apply(verify(text(file)));
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether a file has exactly this text. */
+    public static boolean has(Path file, String text) {
+        byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
+        try (InputStream in = Files.newInputStream(file)) {
+            return Arrays.equals(in.readNBytes(wanted.length + 1), wanted);
+        } catch (IOException _) {
+            return false; // Missing or unreadable.
         }
     }
 

@@ -1,10 +1,15 @@
 package io.cyxcloud.machine.disk;
 
+import io.cyxcloud.ingest.keys.SecretLock;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +35,9 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
 
     private static final int CHARS_MIN = 32;
 
+    /** Deriving is slow. A process has one cluster and at most two secrets. */
+    private static final Map<List<?>, SecretLock> LOCKS = new ConcurrentHashMap<>();
+
     public ClusterSecret {
         sources = List.copyOf(sources);
         requireText("the cluster secret", current);
@@ -52,6 +60,39 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
         return !current.isEmpty();
     }
 
+    /** Returns the lock of {@link #current} or {@link #previous}; empty if that is no secret. */
+    public static Optional<SecretLock> lock(String secret, UUID cluster) {
+        return secret.isEmpty() || secret.equals(UNENCRYPTED)
+                ? Optional.empty()
+                : Optional.of(
+                        LOCKS.computeIfAbsent(
+                                List.of(secret, cluster), _ -> new SecretLock(secret, cluster)));
+    }
+
+    /** Derives keys that serve only one purpose, whose name is part of the format. */
+    public Authenticator authenticator(UUID cluster, String purpose) {
+        return new Authenticator(
+                (previous.isEmpty() ? Stream.of(current) : Stream.of(current, previous))
+                        .map(secret ->
+                                lock(secret, cluster).map(key -> key.derive(purpose)).orElse(""))
+                        .toList());
+    }
+
+    /** Names the file systems that hold the secret or the decrypted keys, as the roster does. */
+    public List<String> exposedFileSystems(RunDirectory run) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Path path : places(run.root())) {
+            names.add(Mount.of(path.toAbsolutePath()).fileSystem());
+        }
+        return names;
+    }
+
+    private List<Path> places(Path run) {
+        return isSet()
+                ? Stream.concat(sources.stream(), Stream.of(run)).distinct().toList()
+                : List.of();
+    }
+
     /**
      * Checks that the secret and the decrypted keys stay off the disks, and returns warnings.
      *
@@ -59,11 +100,9 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
      * @throws OperatorException if either is inside a disk's directory
      */
     public List<String> check(DiskSet disks, Path runBase) throws IOException {
-        if (!isSet()) {
-            return List.of();
-        }
+
         List<String> warnings = new ArrayList<>();
-        for (Path path : Stream.concat(sources.stream(), Stream.of(runBase)).distinct().toList()) {
+        for (Path path : places(runBase)) {
             Mount place = Mount.of(path.toAbsolutePath());
             String advice =
                     path.equals(runBase)
@@ -85,7 +124,7 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
                                             .formatted(disk.directory(), path, advice)));
         }
         if (!previous.isEmpty()) {
-            warnings.add("remove " + PREVIOUS + " before the next start");
+            warnings.add("remove " + PREVIOUS + " once every machine has the new secret");
         }
         return warnings;
     }

@@ -1,13 +1,17 @@
 package io.cyxcloud.machine.disk;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -68,8 +72,16 @@ public record Disk(Path root, DiskLabel label) {
         return label.number();
     }
 
+    /** Returns the disk's id in the roster. */
     public UUID id() {
-        return label.id();
+        return DiskLabel.digest(label.id());
+    }
+
+    /** Returns whether a roster has this disk as replaced or retired, or another under its name. */
+    public boolean hasLeft(Roster roster) {
+        return entryIn(roster)
+                .filter(entry -> !entry.state().isMember() || !entry.id().equals(id()))
+                .isPresent();
     }
 
     public DiskName name() {
@@ -108,6 +120,16 @@ public record Disk(Path root, DiskLabel label) {
     /** Returns the parent of the state stores, which one disk of each machine holds. */
     public Path state() {
         return root.resolve(STATE).resolve(name().toString());
+    }
+
+    /** Returns the entry that has this disk's name. */
+    public Optional<DiskEntry> entryIn(Roster roster) {
+        return roster.machine(name().machine()).flatMap(machine -> machine.disk(number()));
+    }
+
+    boolean hasMetadata() {
+        return !Stream.of(SHARED, LOG, STATE)
+                .allMatch(name -> Files.notExists(root.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override

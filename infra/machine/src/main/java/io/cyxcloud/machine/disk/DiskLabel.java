@@ -3,10 +3,13 @@ package io.cyxcloud.machine.disk;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.MachineIdentity;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.regex.Pattern;
  *
  * @param format the version of the disk's layout
  * @param number the disk's number on its machine
+ * @param id random. Other disks have only its {@link #digest}, so none can pose as this one.
  */
 public record DiskLabel(int format, MachineIdentity machine, int number, UUID id) {
     public static final String FILE_NAME = "disk.json";
@@ -124,6 +128,14 @@ public record DiskLabel(int format, MachineIdentity machine, int number, UUID id
                                 number,
                                 id);
         DurableFiles.createDirectories(directory.resolve(spare));
+    }
+
+    static UUID digest(UUID id) {
+        ByteBuffer hash =
+                ByteBuffer.wrap(
+                        MessageDigests.sha256()
+                                .digest(id.toString().getBytes(StandardCharsets.UTF_8)));
+        return new UUID(hash.getLong(), hash.getLong());
     }
 
     public DiskName name() {

@@ -238,8 +238,10 @@ final class DiskMonitor {
             bay.disk()
                     .ifPresent(disk -> {
                         String reason = reports.remove(disk);
-                        if (isRetired(disk.label())) {
-                            remove(bay, "it was retired");
+                        if (disk.hasLeft(roster.current())) {
+                            remove(
+                                    bay,
+                                    isRetired(disk.label()) ? "it was retired" : "it was replaced");
                         } else if (reason != null) {
                             remove(bay, reason);
                             bay.backOff();
@@ -327,10 +329,19 @@ final class DiskMonitor {
                                 .formatted(label.name(), roster.self().nameOf(other)));
             }
         }
+        Disk disk = new Disk(bay.path(), label);
+        if (disk.hasLeft(roster.current())) {
+            if (calls.call(disk::hasMetadata)) {
+                return Optional.of(
+                        "holds the replaced disk %s, whose metadata is no longer trusted. To use its shards, move its directories cluster, log and state off the disk"
+                                .formatted(label.name()));
+            }
+            roster.updateSelf(
+                    self -> self.withDisk(disk.number(), one -> one.withState(DiskState.FAILED)));
+        }
         bay.lock();
         try {
             bay.requireWritable();
-            Disk disk = new Disk(bay.path(), label);
             calls.call(() -> {
                 if (!label.isIntactIn(disk.root()) || DiskSet.readRoster(disk).isEmpty()) {
                     LOG.warn("disk {} has damaged files, and is being repaired", disk);
@@ -407,7 +418,8 @@ final class DiskMonitor {
                             .formatted(sharing.get().path()));
         }
         var _ = bay.prepare(blank);
-        UUID id = UUID.randomUUID();
+        UUID random = UUID.randomUUID();
+        UUID id = DiskLabel.digest(random);
         roster.updateSelf(self -> withNewDisk(self, id, bay, blank.mount()));
         int number =
                 roster.self().disks().stream()
@@ -415,7 +427,8 @@ final class DiskMonitor {
                         .findFirst()
                         .orElseThrow()
                         .number();
-        DiskLabel label = new DiskLabel(DataFormat.LAYOUT.version(), roster.identity(), number, id);
+        DiskLabel label =
+                new DiskLabel(DataFormat.LAYOUT.version(), roster.identity(), number, random);
         copyFilesTo(new Disk(bay.path(), label));
         bay.label(label);
         LOG.info("formatted {} as disk {}", bay.path(), label.name());
@@ -475,7 +488,7 @@ final class DiskMonitor {
     private MachineEntry withStates(MachineEntry self) {
         MachineEntry next = self;
         for (DiskEntry entry : self.disks()) {
-            if (!entry.state().isMember() && find(entry).isEmpty()) {
+            if (!entry.state().isMember()) {
                 continue;
             }
             next =
@@ -501,7 +514,7 @@ final class DiskMonitor {
     private Optional<DiskEntry> entry(DiskLabel label) {
         return roster.self()
                 .disk(label.number())
-                .filter(entry -> entry.id().equals(label.id()))
+                .filter(entry -> entry.id().equals(DiskLabel.digest(label.id())))
                 .filter(_ -> label.machine().equals(roster.identity()));
     }
 

@@ -6,8 +6,6 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.thread.BackgroundThread;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
-import io.cyxcloud.machine.core.DiskState;
-import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -30,7 +28,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,16 +64,25 @@ public final class DiskSet implements AutoCloseable {
         void run(Disk disk) throws IOException;
     }
 
+    private final RosterCopies rosters;
     private final DiskCalls calls = new DiskCalls();
     private final Map<Bay, Inspection> found = new LinkedHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Semaphore wakeups = new Semaphore(0);
     private final BackgroundThread thread = new BackgroundThread("disk-monitor");
     private Optional<MachineIdentity> identity = Optional.empty();
-    private Set<UUID> retired = Set.of();
+    private List<Disk> members = List.of();
     private volatile @Nullable DiskMonitor monitor;
 
-    private DiskSet() {}
+    private DiskSet(RosterCopies rosters) {
+        this.rosters = rosters;
+    }
+
+    /** Opens the disks of a machine that has no cluster secret. */
+    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories)
+            throws IOException {
+        return open(directories, metadataDirectories, ClusterSecret.NONE);
+    }
 
     /**
      * Validates all directories and locks the formatted ones. Nothing else is written.
@@ -84,9 +90,10 @@ public final class DiskSet implements AutoCloseable {
      * @param metadataDirectories further disks, which hold no shards
      * @throws OperatorException if a directory is foreign or in use, or they do not belong together
      */
-    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories)
+    public static DiskSet open(
+            List<Path> directories, List<Path> metadataDirectories, ClusterSecret secret)
             throws IOException {
-        DiskSet disks = new DiskSet();
+        DiskSet disks = new DiskSet(new RosterCopies(secret));
         try {
             disks.inspect(
                     Stream.concat(directories.stream(), metadataDirectories.stream())
@@ -137,14 +144,10 @@ public final class DiskSet implements AutoCloseable {
         if (formatted().isEmpty()) {
             requireAllReadable();
         }
-        Optional<MachineEntry> self =
-                mergedRoster().flatMap(roster -> identity.flatMap(own -> roster.machine(own.id())));
-        retired =
-                self.stream()
-                        .flatMap(machine -> machine.disks().stream())
-                        .filter(disk -> disk.state() == DiskState.RETIRED)
-                        .map(DiskEntry::id)
-                        .collect(Collectors.toUnmodifiableSet());
+        Optional<Roster> known =
+                rosters.trusted(formatted()).values().stream().reduce(Roster::merge);
+        members =
+                formatted().stream().filter(disk -> known.filter(disk::hasLeft).isEmpty()).toList();
     }
 
     /** Without a usable disk, an unreadable directory may be all that is left of a machine. */
@@ -200,23 +203,17 @@ public final class DiskSet implements AutoCloseable {
     /**
      * Merges the disks' copies of the roster.
      *
-     * @throws OperatorException if none is intact
+     * @throws OperatorException if none can be trusted
      */
     public Roster storedRoster() {
-        return mergedRoster()
-                .orElseThrow(() ->
-                        DiskChecks.reject(
-                                "no disk has an intact cluster/roster.json. Copy it from another"
-                                        + " machine of the cluster"));
+        return rosters.merge(formatted());
     }
 
-    private Optional<Roster> mergedRoster() {
-        return formatted().stream()
-                .flatMap(disk -> readRoster(disk).stream())
-                .reduce(Roster::merge);
+    public RosterCopies rosters() {
+        return rosters;
     }
 
-    /** Returns a disk's copy of the roster, if it is intact. */
+    /** Returns a disk's copy of the roster, if it is intact. It may be forged. */
     public static Optional<Roster> readRoster(Disk disk) {
         try {
             return Optional.of(RosterFile.read(disk.rosterFile()))
@@ -354,12 +351,10 @@ public final class DiskSet implements AutoCloseable {
         thread.start(() -> monitorUntilClosed(eachRound, log));
     }
 
-    /** Returns the working disks by number; before activation, all that are not retired. */
+    /** Returns the working disks by number; before activation, all that are members. */
     public List<Disk> healthy() {
         DiskMonitor active = monitor;
-        return active == null
-                ? formatted().stream().filter(disk -> !retired.contains(disk.id())).toList()
-                : active.healthy();
+        return active == null ? members : active.healthy();
     }
 
     /** Returns the working disks that hold shards, by number. */

@@ -5,15 +5,14 @@ import io.cyxcloud.machine.core.Roster;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The roster as checksummed JSON, on disks and between machines. Thread-safe. */
+/**
+ * The roster as checksummed JSON, in the run directory. Disks have {@link RosterCopies}.
+ * Thread-safe.
+ */
 public final class RosterFile {
     public static final String NAME = "roster.json";
 
     private RosterFile() {}
-
-    public static String encode(Roster roster) {
-        return CheckedJson.encode(roster);
-    }
 
     /** Throws {@link IOException} if the file is missing or damaged. */
     public static Roster read(Path file) throws IOException {
@@ -22,6 +21,6 @@ public final class RosterFile {
 
     /** Replaces the file durably. Its directory must exist. */
     public static void write(Path file, Roster roster) throws IOException {
-        DurableFiles.replace(file, encode(roster));
+        DurableFiles.replace(file, CheckedJson.encode(roster));
     }
 }

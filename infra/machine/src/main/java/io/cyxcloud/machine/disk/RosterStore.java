@@ -78,7 +78,7 @@ public final class RosterStore {
             if (next.equals(current)) {
                 return next;
             }
-            disks.writeToAll(disk -> RosterFile.write(disk.rosterFile(), next));
+            disks.writeToAll(disk -> disks.rosters().write(disk, next));
             current = next;
             try {
                 copyToRunDirectory();
@@ -116,9 +116,6 @@ public final class RosterStore {
 
     /** Brings one disk's copy up to date. The caller must hold this store's lock. */
     void copyTo(Disk disk) throws IOException {
-        Roster latest = current;
-        if (DiskSet.readRoster(disk).filter(latest::equals).isEmpty()) {
-            RosterFile.write(disk.rosterFile(), latest);
-        }
+        disks.rosters().write(disk, current);
     }
 }

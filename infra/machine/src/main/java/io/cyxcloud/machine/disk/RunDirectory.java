@@ -231,8 +231,22 @@ public record RunDirectory(Path root) {
         if (!session.isEmpty() && isOwn(Path.of(session))) {
             bases.add(Path.of(session, "cyxcloud"));
         }
-        bases.add(Path.of(System.getProperty("java.io.tmpdir"), "cyxcloud-" + userId()));
+        temporaryDirectories().forEach(parent -> bases.add(parent.resolve("cyxcloud-" + userId())));
         return bases;
+    }
+
+    /** Returns the directories in which any user may create files, the one in memory first. */
+    public static List<Path> temporaryDirectories() {
+        Path memory = Path.of("/dev/shm");
+        Path usual = Path.of(System.getProperty("java.io.tmpdir"));
+        return Files.isWritable(memory) ? List.of(memory, usual) : List.of(usual);
+    }
+
+    /** Starts a process that deletes the keys when this one ends, however it does. */
+    public Process deleteKeysOnExit() throws IOException {
+        // In its own session, it survives the signals for this process's group.
+        String script = "exec $(command -v setsid) sh -c 'read line; rm -rf -- \"$0\"' \"$0\"";
+        return new ProcessBuilder("sh", "-c", script, shared().toString()).start();
     }
 
     private static boolean isOwn(Path directory) {

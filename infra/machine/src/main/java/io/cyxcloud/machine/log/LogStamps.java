@@ -48,10 +48,7 @@ final class LogStamps {
 
     /** Returns the roster's stamp for a disk. */
     static long recorded(Roster roster, Disk disk) {
-        return roster.machine(disk.name().machine())
-                .flatMap(machine -> machine.disk(disk.number()))
-                .map(DiskEntry::logStamp)
-                .orElse(0L);
+        return disk.entryIn(roster).map(DiskEntry::logStamp).orElse(0L);
     }
 
     /** Returns the stamp in a replica's directory; 0 if it is missing or damaged. */

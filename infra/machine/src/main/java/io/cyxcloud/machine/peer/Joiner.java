@@ -22,9 +22,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -74,9 +72,7 @@ public final class Joiner {
                                         : OwnAddress.detect(address),
                                 ports,
                                 s3Port);
-        Map<UUID, StoredKeys> derived = new HashMap<>();
-        Function<UUID, StoredKeys> stored =
-                id -> derived.computeIfAbsent(id, _ -> new StoredKeys(secret, id));
+        Function<UUID, StoredKeys> stored = id -> new StoredKeys(secret, id);
         Gossip cluster = awaitAdmission(argument, applicant, stored);
         return new Joined(
                 cluster.roster(),
@@ -114,7 +110,7 @@ public final class Joiner {
         while (true) {
             try {
                 JoinToken token = read(argument);
-                return apply(token, stored.apply(token.cluster()).secretId(), applicant);
+                return apply(token, stored.apply(token.cluster()).peerSecret(), applicant);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());
                 if (System.nanoTime() - endNs >= 0) {
@@ -136,24 +132,23 @@ public final class Joiner {
 
     /** Tries every address, because a machine that was down may not know the token yet. */
     private static Gossip apply(
-            JoinToken token, String secretId, Function<InetSocketAddress, Applicant> applicant)
+            JoinToken token, PeerSecret secret, Function<InetSocketAddress, Applicant> applicant)
             throws IOException {
-        PeerClient client = new PeerClient(PeerSockets.pinned(token.fingerprint()));
+        PeerClient client = new PeerClient(PeerSockets.pinned(token.fingerprint(), secret));
         List<String> failures = new ArrayList<>();
         List<OperatorException> rejections = new ArrayList<>();
         int foreignCount = 0;
         for (InetSocketAddress address : token.addresses()) {
             Target target = new Target(address, _ -> true);
             JoinRequest request =
-                    new JoinRequest(
-                            token.secret(),
-                            secretId,
-                            applicant.apply(address),
-                            RulesRange.SUPPORTED);
+                    new JoinRequest(token.secret(), applicant.apply(address), RulesRange.SUPPORTED);
+
             try {
                 return client.call(target, PeerCall.JOIN, request, PeerClient.CLUSTER_WORK);
             } catch (OperatorException e) {
                 rejections.add(e);
+            } catch (PeerSecret.MismatchException e) {
+                rejections.add(new OperatorException(e.getMessage() + ". The token stays valid"));
             } catch (IOException e) {
                 foreignCount += e.getCause() instanceof PeerSockets.ForeignClusterException ? 1 : 0;
                 failures.add(target + ": " + e.getMessage());

@@ -4,6 +4,7 @@ import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.CheckedJson;
 import io.cyxcloud.machine.disk.RosterFile;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.disk.ServerInfo;
@@ -61,12 +62,16 @@ public final class PeerAdmin {
                                 new OperatorException(
                                         "the server of these disks is not running; start it first"));
         int number = server.machine().number();
-        this.self = RosterFile.read(run.rosterFile()).machine(number).orElseThrow();
+        Roster roster = RosterFile.read(run.rosterFile());
+        PeerSecret secret =
+                CheckedJson.read(run.shared().resolve(PeerSecret.FILE), PeerSecret.class);
+        this.self = roster.machine(number).orElseThrow();
         this.client =
                 new PeerClient(
                         PeerSockets.of(
                                 CertificateAuthority.files(
-                                        run.pki(), PeerSockets.identityOf(number))));
+                                        run.pki(), PeerSockets.identityOf(number)),
+                                () -> secret.in(roster)));
     }
 
     /** Uses the certificate and the address of the server with this run directory. */
@@ -177,7 +182,8 @@ public final class PeerAdmin {
             boolean everywhere,
             Edit<T> edit)
             throws IOException {
-        Path copy = Files.createTempDirectory(run.root(), "edit-", RunDirectory.PRIVATE);
+        // If this command is killed, the server deletes the copy together with its own keys.
+        Path copy = Files.createTempDirectory(run.shared(), "edit-", RunDirectory.PRIVATE);
         try {
             SharedFiles.write(copy, before);
             T result = edit.apply(copy);
@@ -193,7 +199,7 @@ public final class PeerAdmin {
         try {
             var _ = client.call(target(machine), PeerCall.ROSTER, true, PeerClient.LOCAL_WORK);
             return Optional.of(machine.number());
-        } catch (IOException e) {
+        } catch (IOException | OperatorException e) {
             return Optional.empty();
         }
     }

@@ -43,8 +43,8 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** Asks whether a port is open. With {@code opens}, an excluded machine opens it briefly. */
     record PortQuery(int port, boolean opens) {}
 
-    /** Has the token's secret, and the id of the applicant's cluster secret or an empty text. */
-    record JoinRequest(String secret, String secretId, Applicant applicant, RulesRange supported) {}
+    /** Has the token's secret. */
+    record JoinRequest(String secret, Applicant applicant, RulesRange supported) {}
 
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}
@@ -103,4 +103,9 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** Informs the receiver that it has been removed. It gets no more keys. */
     static final PeerCall<Boolean, Boolean> DISMISS =
             new PeerCall<>("dismiss", Caller.MACHINE, Boolean.class, Boolean.class);
+
+    /** Returns whether the caller must have proved the cluster secret, if there is one. */
+    boolean needsSecret() {
+        return caller != Caller.ANYONE || equals(JOIN);
+    }
 }

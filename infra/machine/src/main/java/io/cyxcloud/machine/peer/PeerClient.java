@@ -92,6 +92,7 @@ final class PeerClient {
         if (machine == 0 || !target.accepts().test(machine)) {
             throw new IOException("another machine has the address " + target);
         }
+        sockets.secret().prove(tls);
         return tls;
     }
 

@@ -36,6 +36,7 @@ final class PeerLinks implements AutoCloseable {
     private final List<URI> seeds;
     private final Map<Integer, Link> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
+    private volatile boolean hasReached;
 
     /**
      * Creates no links yet.
@@ -63,6 +64,11 @@ final class PeerLinks implements AutoCloseable {
         for (Link link : links.values()) {
             var _ = link.tried.await(endNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** Returns whether any exchange has succeeded. */
+    boolean hasReached() {
+        return hasReached;
     }
 
     @Override
@@ -134,6 +140,7 @@ final class PeerLinks implements AutoCloseable {
                 try {
                     if (!delivered.contains(own)) {
                         delivered = List.of(own, exchange(machine()));
+                        hasReached = true;
                         if (retryMs > 0) {
                             LOG.info("machine m{} is reachable", number);
                         }

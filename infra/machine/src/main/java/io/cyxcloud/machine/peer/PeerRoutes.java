@@ -1,9 +1,7 @@
 package io.cyxcloud.machine.peer;
 
 import io.cyxcloud.machine.core.DiskState;
-import io.cyxcloud.machine.core.KeyProtection;
 import io.cyxcloud.machine.core.MachineState;
-import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.peer.PeerCall.DiskChange;
 import io.cyxcloud.machine.peer.PeerCall.FileEdit;
@@ -116,28 +114,12 @@ final class PeerRoutes {
         // could not get a majority without the joining machine itself.
         SharedState known = local.ledger().committed().state();
         boolean isNew = !admit.apply(known).equals(known);
-        requireSameSecret(request.secretId());
+
         if (isNew) {
             var _ = agreement.change(admit, false);
             LOG.info("admitted a machine at {}", applicant.address());
         }
         return local.gossip();
-    }
-
-    private void requireSameSecret(String secretId) {
-        List<String> used = KeyProtection.secretIds(roster.current());
-        if (used.isEmpty() && !secretId.isEmpty()) {
-            throw new OperatorException(
-                    "this machine has a cluster secret, but the cluster has none. Copy it to the cluster's machines, %s, and restart each once with %s=none. The token stays valid"
-                            .formatted(ClusterSecret.WHERE, ClusterSecret.PREVIOUS));
-        }
-        if (!used.isEmpty() && !used.contains(secretId)) {
-            throw new OperatorException(
-                    "this machine has %s cluster secret. Copy the secret from a machine of the cluster, put it %s, and start again. The token stays valid"
-                            .formatted(
-                                    secretId.isEmpty() ? "no" : "a different",
-                                    ClusterSecret.WHERE));
-        }
     }
 
     private boolean edit(FileEdit edit) throws IOException, InterruptedException {

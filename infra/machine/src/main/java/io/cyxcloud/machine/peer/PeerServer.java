@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class PeerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
     private static final int CONNECTIONS_MAX = 128;
-    private static final int ANONYMOUS_BYTES_MAX = 4_096;
+    static final int ANONYMOUS_BYTES_MAX = 4_096;
     private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(200);
 
     /** Throws {@link OperatorException} to reject a request. */
@@ -164,12 +164,16 @@ final class PeerServer implements AutoCloseable {
             socket.setTcpNoDelay(true);
             SSLSocket tls = sockets.secure(socket, false);
             Optional<PeerIdentity> peer = PeerSockets.peerOf(tls);
-            PeerFrame request =
-                    PeerFrame.read(
-                            tls, peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX);
+            int sizeBytesMax = peer.isPresent() ? PeerFrame.SIZE_BYTES_MAX : ANONYMOUS_BYTES_MAX;
+            PeerFrame request = PeerFrame.read(tls, sizeBytesMax);
+            String key = "";
+            if (request.label().equals(PeerSecret.LABEL)) {
+                key = sockets.secret().answer(tls, request);
+                request = PeerFrame.read(tls, sizeBytesMax);
+            }
             read.complete(true);
             stopWaiting(socket);
-            PeerFrame response = respond(tls, request);
+            PeerFrame response = respond(tls, key, request);
             response.write(tls);
             while (request.label().equals(PeerCall.PROBE.name())
                     && response.label().equals(PeerFrame.OK)) {
@@ -177,7 +181,7 @@ final class PeerServer implements AutoCloseable {
                 probing.add(socket);
                 socket.setSoTimeout(Math.toIntExact(PeerClient.LOCAL_WORK.toMillis()));
                 request = PeerFrame.read(tls, PeerFrame.SIZE_BYTES_MAX);
-                response = respond(tls, request);
+                response = respond(tls, key, request);
                 response.write(tls);
             }
         } catch (IOException | InterruptedException e) {
@@ -191,8 +195,9 @@ final class PeerServer implements AutoCloseable {
         }
     }
 
-    private PeerFrame respond(SSLSocket tls, PeerFrame request)
+    private PeerFrame respond(SSLSocket tls, String key, PeerFrame request)
             throws IOException, InterruptedException {
+
         Optional<PeerIdentity> peer = PeerSockets.peerOf(tls);
         int machine = peer.map(PeerSockets::machineOf).orElse(0);
         if (machine != 0 && isRemoved.test(machine)) {
@@ -208,6 +213,9 @@ final class PeerServer implements AutoCloseable {
                         .findFirst();
         if (route.isEmpty()) {
             return PeerFrame.of(PeerFrame.REJECTED, "the request is unknown or not permitted");
+        }
+        if (route.get().call().needsSecret() && !sockets.secret().accepts(key)) {
+            return PeerFrame.of(PeerFrame.REJECTED, PeerSecret.refusal("no"));
         }
         try {
             boolean isGuarded = guard.covers(route.get().call());

@@ -1,6 +1,7 @@
 package io.cyxcloud.machine.peer;
 
 import io.cyxcloud.kafka.recovery.ReplicaSource;
+import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -61,8 +63,11 @@ public final class PeerService implements AutoCloseable {
         this.files = files;
         this.clock = clock;
         requireMember(roster.current(), roster.identity());
+        PeerSecret secret = files.peerSecret();
         PeerSockets sockets =
-                PeerSockets.of(files.certificate(PeerSockets.identityOf(roster.self().number())));
+                PeerSockets.of(
+                        files.certificate(PeerSockets.identityOf(roster.self().number())),
+                        () -> secret.in(roster.current()));
         this.local = new LocalPeer(roster, files, new PeerClient(sockets));
         announceAddress();
         local.updateSelf(files::withSecretId);
@@ -115,6 +120,8 @@ public final class PeerService implements AutoCloseable {
             Consumer<String> fatal,
             Clock clock)
             throws IOException {
+        List<DiskEntry> working =
+                roster.self().disks().stream().filter(disk -> disk.state().isWorking()).toList();
         PeerService service = new PeerService(config, roster, files, departures, clock);
         try {
             roster.listen(_ -> service.onChange());
@@ -123,6 +130,7 @@ public final class PeerService implements AutoCloseable {
             service.probes.start(service.listenAddress);
             service.links.awaitFirstAttempts(PeerClient.LOCAL_WORK);
             requireMember(roster.current(), roster.identity());
+            service.requireMemberDisks(working);
             service.completePendingVote();
             Thread.ofVirtual().name("peer-maintenance").start(() -> service.maintain(fatal));
             return service;
@@ -174,6 +182,34 @@ public final class PeerService implements AutoCloseable {
             SharedAuthority.ENDPOINT.problem(state, clock.instant()).ifPresent(problems::add);
         }
         return problems;
+    }
+
+    /**
+     * Returns why the roles must not start yet. A machine that depends on the log of the others may
+     * have missed a rotation, and would take a holder of the retired CA key for that log.
+     */
+    public Optional<String> pending() {
+        long all = roster.current().members().stream().mapToLong(PeerService::replicaCount).sum();
+        return files.isEncrypted() && !links.hasReached() && 2 * replicaCount(roster.self()) < all
+                ? Optional.of("no other machine with the same CA and cluster secret has responded")
+                : Optional.empty();
+    }
+
+    private static long replicaCount(MachineEntry machine) {
+        return machine.memberDisks().stream()
+                .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT && disk.logStamp() > 0)
+                .count();
+    }
+
+    /** A disk that starts without the machine's others does not know that it has left. */
+    private void requireMemberDisks(List<DiskEntry> working) {
+        for (DiskEntry disk : working) {
+            if (!roster.self().disk(disk.number()).orElseThrow().state().isMember()) {
+                throw new OperatorException(
+                        disk.path()
+                                + " holds a disk that was replaced or removed. Start with the machine's current disks");
+            }
+        }
     }
 
     public PeerProbes probes() {

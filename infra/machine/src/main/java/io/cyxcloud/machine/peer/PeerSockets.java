@@ -13,6 +13,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -44,21 +45,27 @@ final class PeerSockets {
 
     private final @Nullable TlsFiles files;
     private final String fingerprint;
+    private final Supplier<PeerSecret> secret;
     private @Nullable TlsSnapshot loaded;
 
-    private PeerSockets(@Nullable TlsFiles files, String fingerprint) {
+    private PeerSockets(@Nullable TlsFiles files, String fingerprint, Supplier<PeerSecret> secret) {
+        this.secret = secret;
         this.files = files;
         this.fingerprint = fingerprint;
     }
 
     /** Uses a certificate. Its files are read at the first connection and after each change. */
-    static PeerSockets of(TlsFiles files) {
-        return new PeerSockets(files, "");
+    static PeerSockets of(TlsFiles files, Supplier<PeerSecret> secret) {
+        return new PeerSockets(files, "", secret);
     }
 
     /** Connects without a certificate, to servers whose CA has this SHA-256. */
-    static PeerSockets pinned(String fingerprint) {
-        return new PeerSockets(null, fingerprint);
+    static PeerSockets pinned(String fingerprint, PeerSecret secret) {
+        return new PeerSockets(null, fingerprint, () -> secret);
+    }
+
+    PeerSecret secret() {
+        return secret.get();
     }
 
     static PeerIdentity identityOf(int machine) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.disk.CheckedJson;
 import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
@@ -20,13 +21,10 @@ import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +50,7 @@ public final class SharedFiles {
     private final RunDirectory run;
     private final DiskSet disks;
     private final StoredKeys stored;
+    private final List<String> exposedFileSystems;
     private final LocalCertificates certificates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
@@ -63,10 +62,12 @@ public final class SharedFiles {
     /** The certificate and key for S3 clients, relative to a shared directory. */
     private volatile List<String> endpointFiles = List.of();
 
-    private SharedFiles(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger) {
+    private SharedFiles(RunDirectory run, DiskSet disks, StoredKeys stored, Ledger ledger)
+            throws IOException {
         this.run = run;
         this.disks = disks;
         this.stored = stored;
+        this.exposedFileSystems = stored.secret().exposedFileSystems(run);
         this.ledger = ledger;
         this.certificates = new LocalCertificates(run.pki(), Clock.systemUTC());
     }
@@ -160,7 +161,13 @@ public final class SharedFiles {
         MachineEntry next = self;
         for (Disk disk : disks.healthy()) {
             if (written.contains(disk.shared())) {
-                next = next.withDisk(disk.number(), entry -> entry.withSecretId(stored.secretId()));
+                next =
+                        next.withDisk(
+                                disk.number(),
+                                entry ->
+                                        entry.withSecretId(
+                                                stored.secretId(),
+                                                exposedFileSystems.contains(entry.fileSystem())));
             }
         }
         return next;
@@ -241,6 +248,10 @@ public final class SharedFiles {
             }
         }
         DurableFiles.sync(disk.shared());
+    }
+
+    PeerSecret peerSecret() {
+        return stored.peerSecret();
     }
 
     LocalCertificates certificates() {
@@ -325,20 +336,12 @@ public final class SharedFiles {
 
     private void writeRunDirectory(Ledger next) throws IOException {
         stored.writeLedger(run.shared(), next);
+        write(run.shared(), Map.of(PeerSecret.FILE, CheckedJson.encode(peerSecret())));
         write(run.shared(), next.committed().state().files());
     }
 
-    static boolean has(Path file, String text) {
-        byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
-        try (InputStream in = Files.newInputStream(file)) {
-            return Arrays.equals(in.readNBytes(wanted.length + 1), wanted);
-        } catch (IOException _) {
-            return false; // Missing or unreadable.
-        }
-    }
-
     private static void writeIfDifferent(Path file, String text) throws IOException {
-        if (has(file, text)) {
+        if (CheckedJson.has(file, text)) {
             return;
         }
         DurableFiles.createDirectories(requireNonNull(file.getParent()), RunDirectory.PRIVATE);

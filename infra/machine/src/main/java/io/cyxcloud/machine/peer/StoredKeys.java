@@ -9,13 +9,18 @@ import io.cyxcloud.ingest.keys.SecretLock;
 import io.cyxcloud.machine.disk.CheckedJson;
 import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskLabel;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.peer.core.Ballot;
 import io.cyxcloud.machine.peer.core.Ledger;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 
 /**
@@ -40,6 +46,9 @@ public final class StoredKeys {
 
     private static final String FORMAT_FIELD = "encryption";
     private static final int FORMAT = 1;
+
+    /** Keeps the garbage collector from closing the files of {@link #unnamedFile}. */
+    private static final List<OutputStream> UNNAMED = new CopyOnWriteArrayList<>();
 
     /**
      * An encrypted file. Its checksum distinguishes damage from a wrong secret.
@@ -99,6 +108,7 @@ public final class StoredKeys {
         }
     }
 
+    private final ClusterSecret secret;
     private final UUID cluster;
     private final Optional<SecretLock> current;
     private final Optional<SecretLock> previous;
@@ -106,21 +116,27 @@ public final class StoredKeys {
     private volatile long generation;
 
     public StoredKeys(ClusterSecret secret, UUID cluster) {
+        this.secret = secret;
         this.cluster = cluster;
         this.acceptsUnencrypted =
                 !secret.isSet() || secret.previous().equals(ClusterSecret.UNENCRYPTED);
-        this.current = lock(secret.current(), cluster);
-        this.previous = lock(acceptsUnencrypted ? "" : secret.previous(), cluster);
+        this.current = ClusterSecret.lock(secret.current(), cluster);
+        this.previous = ClusterSecret.lock(secret.previous(), cluster);
         this.generation = secret.isSet() ? 1 : 0;
     }
 
-    private static Optional<SecretLock> lock(String secret, UUID cluster) {
-        return secret.isEmpty() ? Optional.empty() : Optional.of(new SecretLock(secret, cluster));
+    ClusterSecret secret() {
+        return secret;
+    }
+
+    PeerSecret peerSecret() {
+        return new PeerSecret(secretId(), secret.authenticator(cluster, "peers"));
     }
 
     /**
      * Returns the newest of some key files, for reading only. Those of a server are judged by their
-     * ledgers. An encrypted one is decrypted into a private file, which is deleted on exit.
+     * ledgers. An encrypted one is decrypted into a file without a name, which ends with this
+     * process.
      *
      * @param files not empty; each may be missing
      * @throws OperatorException if the secret is missing or wrong
@@ -147,17 +163,36 @@ public final class StoredKeys {
                     files, Comparator.comparingLong(file -> file.toFile().lastModified()));
         }
         for (Path file : files) {
-            if (SharedFiles.has(file, text.get())) {
+            if (CheckedJson.has(file, text.get())) {
                 return file;
             }
         }
-        Path memory = Path.of("/dev/shm");
-        Path parent =
-                Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
-        Path file = Files.createTempFile(parent, "cyxcloud-", ".key", DurableFiles.OWNER_ONLY);
-        file.toFile().deleteOnExit();
-        DurableFiles.replace(file, text.get(), DurableFiles.OWNER_ONLY);
-        return file;
+        return unnamedFile(text.get());
+    }
+
+    /** The file is unlinked before it is written, so a kill leaves nothing of the text. */
+    private static Path unnamedFile(String text) throws IOException {
+        Path file =
+                Files.createTempFile(
+                                RunDirectory.temporaryDirectories().getFirst(),
+                                "cyxcloud-",
+                                "",
+                                DurableFiles.OWNER_ONLY)
+                        .toRealPath();
+        OutputStream out = new FileOutputStream(file.toFile());
+        UNNAMED.add(out);
+        Files.delete(file);
+        out.write(text.getBytes(StandardCharsets.UTF_8));
+        for (Path descriptor : list(Path.of("/proc/self/fd"), "*")) {
+            try {
+                if (Files.readSymbolicLink(descriptor).toString().startsWith(file.toString())) {
+                    return descriptor;
+                }
+            } catch (NoSuchFileException _) {
+                // Closed since the listing.
+            }
+        }
+        throw new OperatorException("cannot read encrypted keys without /proc. Mount it");
     }
 
     /** Returns {@link SecretLock#id}, or an empty text without a secret. */
@@ -173,20 +208,24 @@ public final class StoredKeys {
     synchronized Optional<Ledger> newest(List<Copy> copies) {
         boolean isEncrypted = copies.stream().anyMatch(Copy::isEncrypted);
         List<Ledger> ledgers = new ArrayList<>();
+        List<Copy> unverified = new ArrayList<>();
         for (Copy copy : copies) {
             if (!isEncrypted && acceptsUnencrypted) {
                 copy.as(Ledger.class).ifPresent(ledgers::add);
             }
-            Optional<String> text = decrypt(copy, LEDGER);
-            if (text.isPresent()) {
+            Optional<String> upToDate = decrypt(current, copy, LEDGER);
+            Optional<String> text = upToDate.or(() -> decrypt(previous, copy, LEDGER));
+            if (text.isEmpty()) {
+                unverified.add(copy);
+            } else {
                 ledgers.add(Json.parse(text.get(), Ledger.class));
-                int changes = decrypt(current, copy, LEDGER).isPresent() ? 0 : 1;
+                int changes = upToDate.isPresent() ? 0 : 1;
                 generation =
                         Math.max(generation, copy.envelope().orElseThrow().generation() + changes);
             }
         }
         Optional<Ledger> newest = ledgers.stream().reduce(Ledger::merge);
-        copies.stream()
+        unverified.stream()
                 .sorted(Comparator.comparing(copy -> !copy.isEncrypted()))
                 .flatMap(copy -> objection(copy, newest).stream())
                 .findFirst()
@@ -196,7 +235,7 @@ public final class StoredKeys {
         return newest;
     }
 
-    /** Returns why a copy must not be replaced by the ledger that is known. */
+    /** Returns why a copy that cannot be decrypted must not be replaced by the known ledger. */
     private Optional<String> objection(Copy copy, Optional<Ledger> known) {
         Predicate<Ballot> isKnown =
                 ballot ->
@@ -219,8 +258,7 @@ public final class StoredKeys {
                     copy.file()
                             + " is encrypted in a format that needs a later version of CyxCloud");
         }
-        if (decrypt(copy, LEDGER).isPresent()
-                || (envelope.generation() < generation && isKnown.test(envelope.accepted()))) {
+        if (envelope.generation() < generation && isKnown.test(envelope.accepted())) {
             return Optional.empty();
         }
         return Optional.of(
@@ -238,6 +276,7 @@ public final class StoredKeys {
         if (DiskLabel.existsIn(directory.resolveSibling(""))) {
             Optional<String> objection =
                     Copy.read(directory.resolve(LEDGER))
+                            .filter(copy -> decrypt(copy, LEDGER).isEmpty())
                             .flatMap(copy -> objection(copy, Optional.of(ledger)));
             if (objection.isPresent()) {
                 throw new IOException(objection.get());

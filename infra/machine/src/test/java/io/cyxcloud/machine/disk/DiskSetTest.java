@@ -275,6 +275,23 @@ class DiskSetTest {
                 .containsExactly(
                         "d1 REPLACED", "d2 REPLACED", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
 
+        Roster forged = machine.roster.current().withNewLog("forged");
+        RosterFile.write(root.resolve("b-old/cluster/roster.json"), forged);
+        closeAll();
+        assertThat(open("a", "b", "c", "b-old").healthy())
+                .map(Disk::number)
+                .containsExactly(3, 4, 5);
+        for (String name : List.of("cluster", "log", "state")) {
+            Path untrusted = Files.createDirectories(root.resolve("b-old").resolve(name));
+            Started refusing = restart("a", "b", "c", "b-old");
+            assertThat(refusing.disks.problems())
+                    .singleElement()
+                    .asString()
+                    .contains("no longer trusted");
+            assertThat(refusing.roster.current()).isEqualTo(machine.roster.current());
+            DirectoryTree.delete(untrusted);
+        }
+
         Started again = restart("a", "b", "c", "b-old");
         assertThat(again.states())
                 .containsExactly("d1 REPLACED", "d2 ACTIVE", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
@@ -285,6 +302,20 @@ class DiskSetTest {
                 .singleElement()
                 .asString()
                 .contains("retired disk m1-d1");
+    }
+
+    @Test
+    void aDiskCannotPoseAsAnAbsentOne() throws Exception {
+        RosterStore roster = start("a", "b", "c").roster;
+        closeAll();
+        deleteSpareLabel("a");
+        new DiskLabel(
+                        DataFormat.LAYOUT.version(),
+                        roster.identity(),
+                        2,
+                        roster.self().disk(2).orElseThrow().id())
+                .write(root.resolve("a"));
+        assertThatThrownBy(() -> start("a", "c")).hasMessageContaining("no such disk");
     }
 
     @Test

@@ -62,7 +62,6 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-                        "",
                         new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1),
                         RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
@@ -222,11 +221,12 @@ class JoinerTest {
     }
 
     private static PeerClient anonymous(String token) {
-        return new PeerClient(PeerSockets.pinned(JoinToken.parse(token).fingerprint()));
+        return new PeerClient(
+                PeerSockets.pinned(JoinToken.parse(token).fingerprint(), PeerSecret.NONE));
     }
 
     private static PeerClient client(TlsFiles files) {
-        return new PeerClient(PeerSockets.of(files));
+        return new PeerClient(PeerSockets.of(files, () -> PeerSecret.NONE));
     }
 
     private static <Q, R> R call(PeerClient client, TestMachine to, PeerCall<Q, R> call, Q request)

@@ -12,13 +12,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.machine.core.DiskState;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.peer.PeerCall.Gossip;
+import io.cyxcloud.machine.peer.core.Ballot;
+import io.cyxcloud.machine.peer.core.Ledger;
+import io.cyxcloud.machine.peer.core.Revision;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.runtime.pki.RotationPhase;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,11 +35,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedAuthorityTest {
+    private static final ClusterSecret SECRET = new ClusterSecret("s".repeat(32), "", List.of());
+
     private final Path directory;
     private final TestMachine first;
     private final TestMachine second;
@@ -88,7 +101,8 @@ class SharedAuthorityTest {
                                     new TlsFiles(
                                             forged.certificate(),
                                             forged.key(),
-                                            first.run().pki().resolve("ca.crt")))));
+                                            first.run().pki().resolve("ca.crt")),
+                                    () -> PeerSecret.NONE)));
             thieves.getLast().call(first.target(), PeerCall.EXCHANGE, gossip, LOCAL_WORK);
         }
         for (RotationPhase phase : List.of(TRUST, REISSUE)) {
@@ -112,6 +126,131 @@ class SharedAuthorityTest {
         assertThat(first.files().ledger().committed().state().invitations()).isEmpty();
         assertThatThrownBy(() -> third.join(token)).hasMessageContaining("create another");
         third.join(first.invite());
+    }
+
+    @Test
+    void theCaKeyAndAnEarlierSecretGetNothingOnceAllMachinesHaveChanged() throws Exception {
+        second.join(first.found().invite());
+        String previous = ClusterSecret.UNENCRYPTED;
+        for (String next : List.of("a".repeat(32), "b".repeat(32))) {
+            PeerSecret leaked = first.files().peerSecret();
+            first.secret = new ClusterSecret(next, previous, List.of());
+            first.restart();
+            for (TestMachine machine : List.of(first, second)) {
+                assertThat(machine.admin().lastPhase(INTERNAL)).isEqualTo(RETIRE);
+            }
+            second.secret = first.secret;
+            second.restart();
+            for (TestMachine machine : List.of(first, second)) {
+                assertThatThrownBy(() ->
+                                new PeerClient(forged(leaked))
+                                        .call(machine.target(), PeerCall.ROSTER, true, LOCAL_WORK))
+                        .hasMessageContaining("cluster secret");
+            }
+            previous = next;
+        }
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            run(phase);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"relay", "reflect", "downgrade"})
+    void anInterceptorWithTheCaKeyIsSentNothingAndServedNothing(String attack) throws Exception {
+        first.secret = SECRET;
+        PeerClient victim = new PeerClient(forged(first.found().files().peerSecret()));
+        PeerSockets thief = forged(PeerSecret.NONE);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+                var trap = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var onward = new Socket()) {
+            var target =
+                    new PeerClient.Target(
+                            (InetSocketAddress) trap.getLocalSocketAddress(), _ -> true);
+            var call = threads.submit(() -> victim.call(target, PeerCall.ROSTER, true, LOCAL_WORK));
+            try (var front = thief.secure(trap.accept(), false)) {
+                var back = new PeerClient(thief).connect(onward, first.target());
+                PeerFrame proof = PeerFrame.read(front, 1_000);
+                proof.write(back);
+                PeerFrame reply = PeerFrame.read(back, 1_000);
+                (switch (attack) {
+                            case "relay" -> reply;
+                            case "reflect" -> proof;
+                            default -> PeerFrame.of(PeerSecret.LABEL, "");
+                        })
+                        .write(front);
+                assertThatThrownBy(call::get)
+                        .hasCauseInstanceOf(PeerSecret.MismatchException.class);
+                assertThatThrownBy(() -> PeerFrame.read(front, 1_000))
+                        .isInstanceOf(IOException.class);
+                assertThatThrownBy(
+                                () -> new PeerClient(thief).exchange(back, PeerCall.ROSTER, true))
+                        .hasMessageContaining("no cluster secret");
+            }
+        }
+    }
+
+    @Test
+    void aMachineWithOnlyStaleDisksStartsNoRoleAndRefusesTheRetiredKey() throws Exception {
+        first.secret = SECRET;
+        second.secret = SECRET;
+        first.found()
+                .store()
+                .updateSelf(self -> self.withDisk(1, disk -> disk.withLogSlot(0).withLogStamp(1)));
+        assertThat(second.join(first.invite()).service().pending()).isEmpty();
+        String ledger = "cluster/keys/shared.json";
+        byte[] stale = Files.readAllBytes(second.disk(1).resolve(ledger));
+        PeerClient thief = new PeerClient(forged(PeerSecret.NONE));
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            run(phase);
+        }
+        second.close();
+        Files.write(second.disk(1).resolve(ledger), stale);
+        Files.write(second.disk(2).resolve(ledger), stale);
+        assertThat(second.restart().service().pending()).isPresent();
+        assertThatThrownBy(() -> thief.call(second.target(), PeerCall.ROSTER, true, LOCAL_WORK))
+                .hasMessageContaining("no cluster secret");
+        assertThat(first.restart().service().pending()).as("it has the log").isEmpty();
+    }
+
+    @Test
+    void aDiskLearnsFromAnotherMachineThatItWasReplaced() throws Exception {
+        second.join(first.found().invite()).close();
+        first.store()
+                .update(roster ->
+                        roster.withMachine(
+                                2,
+                                machine ->
+                                        machine.withDisk(
+                                                1, disk -> disk.withState(DiskState.REPLACED))));
+        assertThatThrownBy(second::restart).hasMessageContaining("was replaced or removed");
+    }
+
+    @Test
+    void anExpiredAuthorityStillConnectsTheMachinesAndCanBeRotated() throws Exception {
+        CertificateAuthority.create(
+                INTERNAL.in(directory),
+                Clock.offset(Clock.systemUTC(), Duration.ofDays(-12 * 365)));
+        Map<String, String> expired = SharedFiles.read(directory);
+        SharedState state = first.found().files().ledger().committed().state();
+        first.files()
+                .update(_ ->
+                        Ledger.of(
+                                new Revision(Ballot.FIRST, state.rotate(state.files(), expired))));
+        second.join(first.restart().invite());
+        assertThat(second.service().problems()).anyMatch(text -> text.contains("pki rotate"));
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            run(phase);
+        }
+        own(second).authorities().getFirst().checkValidity();
+    }
+
+    /** Poses as the first machine, with a copy of its present CA. */
+    private PeerSockets forged(PeerSecret secret) throws IOException {
+        SharedFiles.write(directory, SharedFiles.read(first.run().shared()));
+        return PeerSockets.of(
+                CertificateAuthority.open(INTERNAL.in(directory), Clock.systemUTC())
+                        .issue(PeerSockets.identityOf(1), List.of()),
+                () -> secret);
     }
 
     @Test

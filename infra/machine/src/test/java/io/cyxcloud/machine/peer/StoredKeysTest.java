@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.machine.core.KeyProtection;
+import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.CheckedJson;
 import io.cyxcloud.machine.disk.ClusterSecret;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -26,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 class StoredKeysTest {
     private static final String OLD = "o".repeat(32);
     private static final String NEW = "n".repeat(32);
-    private static final String PROTECTED = "encrypts the keys on every disk";
+
+    /** All disks have the same secret, but the run directory is beside them. */
+    private static final String AGREED = "The cluster secret does not protect m1-d1, m1-d2";
 
     private final TestMachine machine;
     private final TestMachine other;
@@ -74,7 +79,7 @@ class StoredKeysTest {
 
         assertRefused("", "", "secret is missing");
         assertThat(with(OLD, "").restart().keys()).isEqualTo(keys);
-        assertThat(protection()).contains(PROTECTED);
+        assertThat(protection()).startsWith(AGREED);
         assertThat(disks().toString()).doesNotContain("PRIVATE KEY", "cyx-kek", "aws_secret");
         assertThat(machine.disk(1).resolve("cluster/endpoint/ca.crt")).exists();
     }
@@ -85,7 +90,11 @@ class StoredKeysTest {
         Files.writeString(ledger(1), CheckedJson.encode(other.found().files().ledger()));
         Path planted = Files.writeString(ledger(1).resolveSibling("master.key"), other.keys());
         List<Path> copies = List.of(planted, ledger(2).resolveSibling("master.key"));
-        assertThat(StoredKeys.newestKeyFile(copies, machine.secret)).hasContent(keys);
+        Path decrypted = StoredKeys.newestKeyFile(copies, machine.secret);
+        assertThat(decrypted).hasContent(keys);
+        assertThat(Files.getAttribute(decrypted, "unix:nlink"))
+                .as("names that outlive a kill")
+                .isEqualTo(0);
         assertThat(with(OLD, "none").restart().keys()).isEqualTo(keys);
         assertThat(planted).doesNotExist();
 
@@ -94,6 +103,50 @@ class StoredKeysTest {
         assertRefused(OLD, "none", "may be forged");
         Files.writeString(ledger(2), Files.readString(ledger(1)));
         assertRefused(OLD, "", "someone has replaced");
+    }
+
+    @Test
+    void aForgedRosterIsNeverUsed() throws IOException {
+        Roster genuine = with(OLD, "").found().store().current();
+        Path file = machine.disk(1).resolve("cluster/roster.json");
+        ObjectNode forged = Json.MAPPER.valueToTree(genuine.withNewLog("forged"));
+        for (String tag :
+                List.of(CheckedJson.read(file, ObjectNode.class).path("hmac").asText(), "")) {
+            machine.close();
+            Files.writeString(file, CheckedJson.encode(forged.put("hmac", tag)));
+            assertThat(with(OLD, "none").restart().store().current()).isEqualTo(genuine);
+        }
+        machine.close();
+        Files.writeString(file, CheckedJson.encode(forged));
+        Files.delete(machine.disk(2).resolve("cluster/roster.json"));
+        assertRefused(OLD, "", "someone has replaced");
+    }
+
+    @Test
+    void onlyTheDisksBesideTheKeysAreReportedAsUnprotected() throws IOException {
+        MachineEntry self = with(OLD, "").found().store().self();
+        for (int disk = 1; disk <= 2; disk++) {
+            self =
+                    machine.files()
+                            .withSecretId(
+                                    self.withDisk(disk, one -> one.withLocation("other", "", "")));
+            assertThat(KeyProtection.describe(machine.store().current().withMachine(self)))
+                    .contains(
+                            disk == 1
+                                    ? "does not protect m1-d2:"
+                                    : "encrypts the keys on every disk");
+        }
+        assertThat(RunDirectory.bases(Map.of()).getFirst()).hasParentRaw(Path.of("/dev/shm"));
+    }
+
+    @Test
+    void theKeysOfAToolEndWithItsPipe() throws IOException {
+        machine.found().close();
+        Process cleaner = machine.run().deleteKeysOnExit();
+        assertThat(machine.run().keyFile()).exists();
+        cleaner.getOutputStream().close();
+        cleaner.onExit().join();
+        assertThat(machine.run().shared()).doesNotExist();
     }
 
     @Test
@@ -113,7 +166,7 @@ class StoredKeysTest {
         assertThatThrownBy(() -> outdated.copyTo(machine.disk(1).resolve("cluster")))
                 .hasMessageContaining("wrong cluster secret");
         assertThat(with(NEW, "").restart().keys()).isEqualTo(keys);
-        assertThat(protection()).contains(PROTECTED);
+        assertThat(protection()).startsWith(AGREED);
         assertThat(endpointKey()).isEqualTo(endpointKey);
         assertThat(disks().toString()).doesNotContain("PRIVATE KEY", "\"generation\" : 1");
     }
@@ -144,7 +197,7 @@ class StoredKeysTest {
         assertThat(protection()).contains("differs", "on m2-d1, m2-d2");
         other.secret = machine.secret;
         assertThat(other.restart().keys()).isEqualTo("changed");
-        assertThat(KeyProtection.describe(other.store().current())).contains(PROTECTED);
+        assertThat(KeyProtection.describe(other.store().current())).startsWith(AGREED);
     }
 
     @Test

@@ -90,7 +90,7 @@ final class TestMachine implements AutoCloseable, Departures {
     TestMachine restart() throws IOException {
         close();
         DirectoryTree.delete(home.resolve("run"));
-        disks = DiskSet.open(List.of(disk(1), disk(2)), List.of());
+        disks = DiskSet.open(List.of(disk(1), disk(2)), List.of(), secret);
         UUID id = disks().identity().orElseThrow().id();
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
         files = SharedFiles.open(run(), disks(), secret);
@@ -102,7 +102,8 @@ final class TestMachine implements AutoCloseable, Departures {
         disks =
                 DiskSet.open(
                         List.of(Files.createDirectories(disk(1)), Files.createDirectories(disk(2))),
-                        List.of());
+                        List.of(),
+                        secret);
         UUID id = disks().reserveMachineId(List.of());
         run = RunDirectory.create(Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()), id);
         return id;

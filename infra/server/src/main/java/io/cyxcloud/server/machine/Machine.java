@@ -198,7 +198,7 @@ public final class Machine implements AutoCloseable {
         monitor.healthChecks().expect(HealthChecks.SETUP);
         announce();
         files.disks().watch(this::onRound, replicas::use);
-        startup.await(replicas::pending);
+        startup.await(() -> replicas.pending().or(peers::pending));
         report.accept("The event log is running. Starting disks, metadata, S3 and the console...");
         if (needsFence) {
             ResumeFence.appendAndOpenLog(files, plan, startup);
@@ -275,8 +275,8 @@ public final class Machine implements AutoCloseable {
      * deletes the state. No server starts on these disks until {@link #finishRecovery}.
      */
     public void startEmptyLog(Recovery recovery) throws IOException, InterruptedException {
-        recovery.check(roster(), self().number());
-        var _ = files.roster().update(recovery::declare);
+        recovery.check(roster(), files.disks().rosters(), self().number());
+        var _ = files.roster().update(own -> recovery.declare(own, files.disks().rosters()));
         PeerService peers = connectToPeers();
         Recovery.begin(files.disks().healthy());
         LogReplicas.createEmpty(files.disks(), files.roster());

@@ -63,7 +63,7 @@ record MachineFiles(
      */
     static MachineFiles open(MachineOptions options, CyxConfig config) throws IOException {
         ClusterSecret secret = ServerEnvironment.clusterSecret(options.environment());
-        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories());
+        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories(), secret);
         MachineFiles files;
         try {
             secret.check(disks, RunDirectory.bases(options.environment()).getFirst())
@@ -82,8 +82,8 @@ record MachineFiles(
             StableNames.install(
                     files.roster::current, files.roster.identity().number(), localAddress(config));
             disks.activate(files.roster, files.shared::copyTo);
-            PortBlock ports = ports(config).orElse(files.roster.self().ports());
-            files.roster.updateSelf(self -> self.withPorts(ports, config.gateway().port()));
+
+            files.roster.updateSelf(self -> self.withS3Port(config.gateway().port()));
             return files;
         } catch (IOException | RuntimeException e) {
             files.close();
@@ -122,7 +122,12 @@ record MachineFiles(
                                                 server.directories()));
                     });
         }
-        requireFreePorts(config, ports(config).orElse(self.ports()), self.memberDisks());
+        if (!ports(config).orElse(self.ports()).equals(self.ports())) {
+            throw new OperatorException(
+                    "machine.port cannot change after the first start, because the log stores it. Omit it, or set it to %d. No data was changed"
+                            .formatted(self.ports().first()));
+        }
+        requireFreePorts(config, self.ports(), self.memberDisks());
         RunDirectory run = RunDirectory.create(options.environment(), identity.id());
         SharedFiles shared = SharedFiles.open(run, disks, secret);
         return new MachineFiles(

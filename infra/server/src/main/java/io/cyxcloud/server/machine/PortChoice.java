@@ -47,10 +47,14 @@ final class PortChoice {
 
     /** Checks the ports that a machine with these disks listens on. */
     static void requireFree(String host, PortBlock block, List<DiskEntry> disks) {
+        String option =
+                disks.isEmpty()
+                        ? "--set machine.port=PORT"
+                        : "another address: machine.port cannot change after the first start";
         IntStream.concat(
                         IntStream.range(block.first(), block.disk(1)),
                         disks.stream().mapToInt(disk -> block.disk(disk.number())))
-                .forEach(port -> requireFree(host, port, "--set machine.port=PORT"));
+                .forEach(port -> requireFree(host, port, option));
     }
 
     /** Throws {@link OperatorException} if a port cannot be bound. */

@@ -8,7 +8,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.Disk;
-import io.cyxcloud.machine.disk.DiskSet;
+import io.cyxcloud.machine.disk.RosterCopies;
 import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
@@ -46,14 +46,18 @@ public final class Recovery {
      *
      * @throws OperatorException if a replica of the log may still exist
      */
-    Roster declare(Roster own) {
-        Roster roster = own;
+    Roster declare(Roster own, RosterCopies copies) {
         for (Disk disk : listed) {
             if (!disk.label().machine().cluster().equals(own.cluster())) {
                 throw refuse(disk + " belongs to another cluster");
             }
-            roster = DiskSet.readRoster(disk).map(roster::merge).orElse(roster);
         }
+        Roster roster =
+                copies
+                        .trusted(listed.stream().filter(disk -> !isGone(own, disk.name())).toList())
+                        .values()
+                        .stream()
+                        .reduce(own, Roster::merge);
         for (String name : lost) {
             roster = declare(roster, name);
         }
@@ -73,6 +77,14 @@ public final class Recovery {
                             .formatted(String.join(",", missing)));
         }
         return roster;
+    }
+
+    /** Returns the listed disks whose metadata may be used. */
+    public List<Disk> members(Roster roster) {
+        return listed.stream()
+                .filter(disk -> disk.entryIn(roster).isPresent())
+                .filter(disk -> !disk.hasLeft(roster) && !isGone(roster, disk.name()))
+                .toList();
     }
 
     /** Keeps a server from taking an empty or partial log for the cluster's. */
@@ -103,8 +115,8 @@ public final class Recovery {
      * Throws {@link OperatorException} unless machine {@code self} may replace the log. Changes
      * nothing.
      */
-    public void check(Roster roster, int self) {
-        var _ = declare(roster);
+    public void check(Roster roster, RosterCopies copies, int self) {
+        var _ = declare(roster, copies);
         for (MachineEntry other : roster.members()) {
             if (other.number() != self && Resume.responds(other)) {
                 throw refuse(

@@ -172,7 +172,7 @@ public final class ServerEnvironment {
                                 + " and the systemd credential cluster-secret (usually /etc/cyxcloud/cluster-secret) differ. Put the cluster's secret in the credential's file, and remove the variable");
             }
             current = loaded;
-            sources.add(Path.of("/etc")); // systemd passes a copy in memory
+            sources.add(Path.of("/etc/cyxcloud")); // systemd passes a copy in memory
         }
         return new ClusterSecret(current, secret(environment, ClusterSecret.PREVIOUS), sources);
     }

@@ -76,4 +76,19 @@ class MachineFilesTest {
             assertThat(files.isFounded()).isTrue();
         }
     }
+
+    @Test
+    void theInternalPortsCannotChange(@TempDir Path home) throws IOException {
+        TestFiles.open(home, "a").close();
+        Path roster = home.resolve("a/cluster/roster.json");
+        String before = Files.readString(roster);
+        assertThatThrownBy(() -> TestFiles.open(home, 16_400, "a"))
+                .hasMessageContaining("set it to 16321");
+        try (var _ = new ServerSocket(16_321, 1, InetAddress.ofLiteral("127.29.2.1"))) {
+            assertThatThrownBy(() -> TestFiles.open(home, 0, "a"))
+                    .hasMessageContaining("machine.port cannot change");
+        }
+        assertThat(roster).hasContent(before);
+        TestFiles.open(home, 0, "a").close();
+    }
 }

@@ -65,7 +65,10 @@ class RecoveryTest {
                                             false));
             Roster two = files.roster().update(roster -> roster.withMachine(other));
             assertRefused(files, List.of("m1-d1"), "add '--lost m2-d1'");
-            assertThat(recovery(files, List.of("m1-d1", "m2-d1")).declare(two).removedNames())
+            assertThat(
+                            recovery(files, List.of("m1-d1", "m2-d1"))
+                                    .declare(two, files.disks().rosters())
+                                    .removedNames())
                     .containsExactly("m2", "m2-d1");
         }
     }
@@ -73,7 +76,10 @@ class RecoveryTest {
     @Test
     void damagedReplicasAreSetAside() throws IOException {
         try (MachineFiles files = TestFiles.open(home, "a", "b", "c")) {
-            files.roster().update(new Recovery(disks, List.of(), true)::declare);
+            files.roster()
+                    .update(own ->
+                            new Recovery(disks, List.of(), true)
+                                    .declare(own, files.disks().rosters()));
             LogReplicas.createEmpty(files.disks(), files.roster());
         }
         assertThat(disks.getFirst().log().resolveSibling("m1-d1.set-aside-1/meta.properties"))
@@ -85,7 +91,10 @@ class RecoveryTest {
     void aDiskThatWasDeclaredLostIsLeftAsItIs() throws IOException {
         Files.delete(replica(disks.get(1)));
         try (MachineFiles files = TestFiles.open(home, "b", "c")) {
-            files.roster().update(recovery(files, List.of("m1-d1"))::declare);
+            files.roster()
+                    .update(own ->
+                            recovery(files, List.of("m1-d1"))
+                                    .declare(own, files.disks().rosters()));
             LogReplicas.createEmpty(files.disks(), files.roster());
             assertThat(files.roster().current().log().number()).isEqualTo(2);
         }
@@ -94,6 +103,8 @@ class RecoveryTest {
 
         try (MachineFiles files = TestFiles.open(home, "a", "b", "c")) {
             assertThat(files.disks().healthy()).doesNotContain(lost);
+            assertThat(new Recovery(disks, List.of(), true).members(files.roster().current()))
+                    .isEqualTo(disks.subList(1, 3));
         }
         assertThat(replica(lost)).exists();
         assertThat(lost.keyFile()).as("it gets no more keys").doesNotExist();
@@ -108,7 +119,9 @@ class RecoveryTest {
     }
 
     private static void assertRefused(MachineFiles files, List<String> lost, String reason) {
-        assertThatThrownBy(() -> recovery(files, lost).declare(files.roster().current()))
+        assertThatThrownBy(() ->
+                        recovery(files, lost)
+                                .declare(files.roster().current(), files.disks().rosters()))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining(reason);
     }

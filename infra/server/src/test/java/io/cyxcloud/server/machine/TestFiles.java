@@ -14,12 +14,16 @@ final class TestFiles {
     private TestFiles() {}
 
     static MachineFiles open(Path home, String... disks) throws IOException {
+        return open(home, 16_321, disks);
+    }
+
+    static MachineFiles open(Path home, int port, String... disks) throws IOException {
         // On its own loopback address, the ports are free.
         ConfigLoader settings =
                 new ConfigLoader()
                         .set("machine.address", "127.29.2.1", "test")
                         .set("gateway.port", "16320", "test")
-                        .set("machine.port", "16321", "test");
+                        .set("machine.port", String.valueOf(port), "test");
         var options =
                 new MachineOptions(
                         settings,

@@ -46,7 +46,7 @@ public final class MachineCluster extends TestCluster {
                 settings(overrides)
                         .setIfAbsent("machine.address", "127.0.0.1")
                         .setIfAbsent("gateway.port", String.valueOf(s3Port));
-        if (!Files.exists(disks.getFirst())) {
+        if (disks.stream().noneMatch(Files::exists)) {
             settings.setIfAbsent("machine.port", String.valueOf(TestPorts.next(PortBlock.SIZE)));
         }
     }
