@@ -1,10 +1,14 @@
 package io.cyxcloud.events.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.codec.SchemaBundle.Version;
+import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.RulesRange;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
+import org.apache.avro.SchemaNormalization;
 import org.apache.avro.SchemaParser;
 import org.apache.avro.generic.GenericData;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,6 +46,12 @@ class SchemaHistoryTest {
     private static final Path HISTORY =
             Path.of("src/main/resources/io/cyxcloud/events/codec", SchemaBundle.HISTORY);
 
+    /**
+     * A line has a rules version, the last release before it, and the digest of its schemas. It is
+     * final once the changelog has a later release.
+     */
+    private static final Path SEALS = Path.of("src/test/resources/schema-seals.txt");
+
     @BeforeAll
     static void appendChangedSchemasIfAccepted() throws IOException {
         if (Boolean.getBoolean("schemas.accept")) {
@@ -48,6 +60,12 @@ class SchemaHistoryTest {
             SchemaBundle before = history();
             Stream.concat(before.schemas().stream(), current().values().stream())
                     .forEach(schema -> lines.put(SchemaBundle.idOf(schema), schema));
+            var after =
+                    SchemaBundle.parse(
+                            lines.values().stream()
+                                    .map(schema -> line(schema, before.since(schema)))
+                                    .toList());
+            Files.write(SEALS, seals(after));
             for (Path module : MODULES) {
                 Files.write(
                         module.resolve(HISTORY),
@@ -69,6 +87,52 @@ class SchemaHistoryTest {
                         assertThat(latest.get(name))
                                 .as("latest version of %s; add it with -Dschemas.accept=true", name)
                                 .hasToString(schema.toString()));
+    }
+
+    @Test
+    void theHistoryMatchesItsSeals() throws IOException {
+        assertThat(Files.readAllLines(SEALS))
+                .as("update them with -Dschemas.accept=true")
+                .isEqualTo(seals(history()));
+    }
+
+    @Test
+    void aReleasedSchemaChangesOnlyWithANewRulesVersion() {
+        String first =
+                "{\"type\":\"record\",\"name\":\"A\",\"fields\":[{\"name\":\"n\",\"type\":\"int\",\"default\":0}]}";
+        String second = first.replace("\"n\"", "\"m\"");
+        List<String> sealed = seals(SchemaBundle.parse(List.of(first)), 1, List.of(), "none");
+        for (var lines :
+                List.of(
+                        List.of(first, second),
+                        List.of(second),
+                        List.of(first.replace('0', '1')))) {
+            SchemaBundle changed = SchemaBundle.parse(lines);
+            assertThat(seals(changed, 1, sealed, "none")).isNotEqualTo(sealed);
+            assertThatThrownBy(() -> seals(changed, 1, sealed, "0.1.0"))
+                    .hasMessageContaining("is released");
+        }
+        var next = SchemaBundle.parse(List.of(first, "{\"since\":2," + second.substring(1)));
+        assertThat(seals(next, 2, sealed, "0.1.0")).hasSize(2).startsWith(sealed.getFirst());
+    }
+
+    /** A default is the value of a field in all records from before the field. */
+    @Test
+    void laterRulesKeepTheDefaultsAndTheRowsOfCheckpoints() throws IOException {
+        Map<String, String> defaults = new TreeMap<>();
+        for (Version version : history().versions()) {
+            boolean isFirst = version.since() == RulesRange.FIRST;
+            assertThat(isFirst || !version.name().equals("StateRow"))
+                    .as("ContainerFile.pairs reads only one version of StateRow")
+                    .isTrue();
+            defaults(version)
+                    .forEach((field, value) -> {
+                        String before = defaults.put(field, value);
+                        assertThat(isFirst ? null : before)
+                                .as("the default of %s", field)
+                                .isIn(null, value);
+                    });
+        }
     }
 
     @Test
@@ -190,5 +254,60 @@ class SchemaHistoryTest {
             lines.addAll(Files.readAllLines(module.resolve(HISTORY)));
         }
         return SchemaBundle.parse(lines);
+    }
+
+    private static List<String> seals(SchemaBundle bundle) throws IOException {
+        var heading =
+                Pattern.compile("(?m)^## \\[(\\d[^]]*)]")
+                        .matcher(Files.readString(Path.of("../CHANGELOG.md")));
+        return seals(
+                bundle,
+                RulesRange.SUPPORTED.newest(),
+                Files.readAllLines(SEALS),
+                heading.find() ? heading.group(1) : "none");
+    }
+
+    /** Returns the new lines of {@link #SEALS}, and fails if a final one would change. */
+    private static List<String> seals(
+            SchemaBundle bundle, int newest, List<String> before, String lastRelease) {
+        List<String> seals = new ArrayList<>();
+        for (int rules = RulesRange.FIRST; rules <= newest; rules++) {
+            Map<String, String> schemas = new TreeMap<>();
+            for (Version one : bundle.versions()) {
+                if (one.since() == rules) {
+                    schemas.merge(
+                            one.name(),
+                            SchemaBundle.idOf(one.schema()) + " " + defaults(one),
+                            String::concat);
+                }
+            }
+            long digest =
+                    SchemaNormalization.fingerprint64(
+                            schemas.toString().getBytes(StandardCharsets.UTF_8));
+            String follows =
+                    rules > before.size() ? lastRelease : before.get(rules - 1).split(" ", 3)[1];
+            seals.add(rules + " " + follows + " " + Long.toHexString(digest));
+            if (!follows.equals(lastRelease)) {
+                assertThat(seals.getLast())
+                        .as(
+                                "rules version %s is released; see 'Changing a rule' in CONTRIBUTING.md",
+                                rules)
+                        .isEqualTo(before.get(rules - 1));
+            }
+        }
+        return seals;
+    }
+
+    private static Map<String, String> defaults(Version version) {
+        Map<String, String> defaults = new TreeMap<>();
+        for (JsonNode field :
+                Json.parse(version.schema().toString(), JsonNode.class).path("fields")) {
+            if (field.has("default")) {
+                defaults.put(
+                        version.name() + "." + field.path("name").asText(),
+                        field.path("default").toString());
+            }
+        }
+        return defaults;
     }
 }
