@@ -3,6 +3,7 @@ package io.cyxcloud.events.codec;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.RulesRange;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>A record with a {@link RecordMarker} was written by CyxCloud. If it cannot be decoded, for
- *       any reason, it is <em>newer</em>.
+ *       any reason, or has later rules, it is <em>newer</em>.
  *   <li>A record without a marker is <em>foreign</em>, whatever it contains.
  *   <li>A record without a key or a value, or on a partition that does not own its subject, is
  *       <em>foreign</em>.
@@ -149,6 +150,10 @@ public final class RecordDecoder<T> {
         }
         if (key == null) {
             return new Decoded.Foreign<>("the record has no key");
+        }
+        int rules = RulesHeader.find(headers, topic.name(), value);
+        if (rules > RulesRange.SUPPORTED.newest()) {
+            return new Decoded.Newer<>("it needs rules version " + rules);
         }
         T decoded;
         try {

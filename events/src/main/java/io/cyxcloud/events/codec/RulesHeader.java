@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * folded under the highest version so far. The format must never change.
  */
 public final class RulesHeader {
-    private static final String NAME = "cyx-rules";
+    public static final String NAME = "cyx-rules";
 
     private RulesHeader() {}
 

@@ -14,6 +14,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.events.value.StreamId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -220,5 +221,21 @@ class RecordDecoderTest {
                 value,
                 headers,
                 Optional.empty());
+    }
+
+    @Test
+    void noReaderAcceptsAKnownSchemaUnderLaterRules() {
+        int later = RulesRange.SUPPORTED.newest() + 1;
+        var record =
+                record(OWNER, KEY, VALUE, RulesHeader.add(RecordMarker.of(TOPIC, VALUE), later));
+        for (var reader :
+                List.of(
+                        decoder,
+                        apicurio,
+                        RecordDecoder.lenient(Topics.OBJECT_COMMANDS, () -> PARTITIONS))) {
+            assertThatThrownBy(() -> reader.read(record))
+                    .hasMessageContaining("needs rules version " + later);
+        }
+        assertForeign(record(OWNER, KEY, VALUE, RulesHeader.add(new RecordHeaders(), later)));
     }
 }

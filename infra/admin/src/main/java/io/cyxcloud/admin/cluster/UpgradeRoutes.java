@@ -23,6 +23,7 @@ import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.RosterFile;
 import io.cyxcloud.runtime.log.AdminFutures;
 import io.cyxcloud.runtime.log.ClusterRules;
+import io.cyxcloud.runtime.log.Readers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +54,7 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
                         UpgradeApi.VERSIONS,
                         (_, _) -> {
                             try (UpgradeRoutes routes = open(cluster)) {
-                                return routes.survey();
+                                return routes.survey(true);
                             }
                         }),
                 Route.of(
@@ -91,7 +92,7 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
     }
 
     /** Waits for new announcements, because a silent member may have been rolled back. */
-    private ClusterVersions survey() throws IOException, InterruptedException {
+    private ClusterVersions survey(boolean withReaders) throws IOException, InterruptedException {
         long sinceMs = System.currentTimeMillis() - LOOKBACK.toMillis();
         var feed =
                 new EventFeed(
@@ -109,6 +110,9 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
                 feed.drain(fresh);
             }
             Map<String, Announcement> heard = fresh.since(0);
+            if (withReaders) {
+                heard.putAll(Readers.list(admin));
+            }
             expected.addAll(members(heard.keySet()));
             return new ClusterVersions(
                     new ClusterRules(admin).read(),
@@ -140,7 +144,7 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
     private ClusterVersions finish(Duration timeout, Jobs.Progress progress)
             throws IOException, InterruptedException {
         long endNs = System.nanoTime() + timeout.toNanos();
-        ClusterVersions versions = survey();
+        ClusterVersions versions = survey(true);
         if (!versions.obstacles().isEmpty()) {
             throw AdminException.conflict(
                     "cannot finalize: " + String.join("; ", versions.obstacles()));
@@ -163,7 +167,7 @@ record UpgradeRoutes(AdminCluster cluster, KafkaAccess kafka, Admin admin)
                 throw AdminException.unavailable(
                         "not all members have confirmed the new rules. Run 'cyxcloud upgrade --finalize' again");
             }
-            versions = survey();
+            versions = survey(false); // Readers write nothing, so they need not confirm.
         }
         raiseKafka(target, false);
         switchIdlePartitions();

@@ -12,6 +12,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.log.Readers;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,7 +76,8 @@ public final class ExportCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.awaitCluster("log");
         BackupStore target = ArchiveLocation.open(location, config);
-        try (DiskBackup cluster = DiskBackup.ofCluster(config)) {
+        try (DiskBackup cluster = DiskBackup.ofCluster(config);
+                var _ = follow ? Readers.join(BrokerLink.access(config.kafka()), "export") : null) {
             do {
                 try {
                     export(config, cluster, target);

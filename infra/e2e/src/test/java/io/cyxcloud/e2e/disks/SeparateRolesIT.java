@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
+import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.log.ClusterRules;
+import io.cyxcloud.runtime.log.Readers;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.roles.LogGuard;
+import io.cyxcloud.server.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.Commands;
@@ -19,6 +23,8 @@ import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +61,7 @@ class SeparateRolesIT {
             CLASSES.forEach(name -> objects.put(name, NINE_CHUNKS, name));
             region.store(BUCKET, "COMPACT");
 
+            assertUpgradeCountsReaders(cluster);
             assertStatusKnowsTheGateways(cluster);
             assertReadableWithoutDatacenter(cluster, objects);
             assertDrainedDiskIsUnused(cluster, objects);
@@ -62,6 +69,7 @@ class SeparateRolesIT {
             region.assertMergedPacksStayInRegion(cluster);
             cluster.stop("worker");
             assertEmptyLogServesNothing(cluster, directory.resolve("export").toString());
+            assertOutdatedProcessesStop(cluster);
             assertBrokerKeepsPartitionsOfLostControllerLog(cluster);
         }
     }
@@ -77,6 +85,35 @@ class SeparateRolesIT {
         awaitStatus(cluster, 2, "new objects are being rejected");
         cluster.stop("gateway");
         cluster.start("gateway");
+    }
+
+    private static AutoCloseable startReader(SeparateRoles cluster) throws Exception {
+        var settings = List.of("notifications.targets=a=kafka:a");
+        return RoleKind.NOTIFICATIONS.start(
+                cluster.configuration(PeerRole.NOTIFICATIONS).flags(settings).load(), _ -> {});
+    }
+
+    private static void assertUpgradeCountsReaders(SeparateRoles cluster) throws Exception {
+        try (var _ = startReader(cluster)) {
+            Awaitility.await()
+                    .atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() ->
+                            assertThat(Commands.output("upgrade", cluster.option()))
+                                    .containsPattern("notifications \\S+: release"));
+        }
+    }
+
+    private static void assertOutdatedProcessesStop(SeparateRoles cluster) throws Exception {
+        var later = RulesRange.of(RulesRange.SUPPORTED.newest() + 1);
+        try (Admin admin = Admin.create(cluster.kafka().with(Map.of()))) {
+            assertThat(Readers.list(admin)).isEmpty();
+            new ClusterRules(admin)
+                    .write(later, cluster.configuration(PeerRole.OPERATOR).load().kafka());
+        }
+        String reason = "needs rules version " + later;
+        assertThat(cluster.process("metadata").awaitExitCode()).isNotZero();
+        assertThat(cluster.process("metadata").output()).contains(reason);
+        assertThatThrownBy(() -> startReader(cluster)).hasMessageContaining(reason);
     }
 
     private static void awaitStatus(SeparateRoles cluster, int exitCode, String reason) {

@@ -115,9 +115,12 @@ public final class LogPermissions {
             case PROJECTION -> {
                 Grants grants = client().read(Topics.LOG_INTEGRITY);
                 ProjectedTopics.ALL.forEach(projected -> grants.read(projected.topic()));
-                yield grants;
+                yield grants.add(GROUP, Scope.EXACT, "cyx-readers", READ);
             }
-            case NOTIFICATIONS -> deliverer().any(CLUSTER, IDEMPOTENT_WRITE);
+            case NOTIFICATIONS ->
+                    deliverer()
+                            .add(GROUP, Scope.EXACT, "cyx-readers", READ)
+                            .any(CLUSTER, IDEMPOTENT_WRITE);
             // Object commands and changelogs hold inline data, and identity topics hold secrets.
             case ANALYST ->
                     client().read(Topics.BUCKET_EVENTS, Topics.OBJECT_EVENTS)

@@ -7,6 +7,7 @@ import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.log.Readers;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
 import java.lang.management.ManagementFactory;
@@ -99,7 +100,10 @@ public enum RoleKind {
                                     onFailure,
                                     monitor,
                                     startup));
-            parts.add(RulesWatch.start(context.kafka(), _ -> {}));
+            parts.add(RulesWatch.guard(context.kafka(), context::roleFailed));
+            if (this == PROJECTION || this == NOTIFICATIONS) {
+                parts.add(Readers.join(context.kafka(), command()));
+            }
             parts.add(start(config, context));
             parts.add(RoleReporter.start(processId(), List.of(this), context));
             return parts;

@@ -9,15 +9,16 @@ import io.cyxcloud.runtime.log.ClusterRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets a process notice a finalization. It runs only while an upgrade is pending. */
+/** Lets a process notice a finalization. */
 public final class RulesWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RulesWatch.class);
-    private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration INTERVAL = Duration.ofSeconds(4);
 
     /** Durably records the versions that the log needs. */
     public interface Store {
@@ -26,12 +27,23 @@ public final class RulesWatch {
 
     private RulesWatch() {}
 
-    /** Watches on a thread of its own, until the result is closed. */
+    /** Watches for a server with a pending upgrade. The roster stops an outdated one. */
     public static AutoCloseable start(KafkaAccess kafka, Store store) throws IOException {
         store.save(RulesInEffect.cluster());
-        if (RulesInEffect.cluster().oldest() == RulesRange.SUPPORTED.newest()) {
-            return () -> {};
-        }
+        return RulesInEffect.cluster().oldest() == RulesRange.SUPPORTED.newest()
+                ? () -> {}
+                : watch(kafka, store);
+    }
+
+    /** Watches for a separate role, which a finalization can miss while it is cut off. */
+    static AutoCloseable guard(KafkaAccess kafka, Consumer<String> onOutdated) {
+        return watch(
+                kafka,
+                needed ->
+                        RulesRange.SUPPORTED.refusal("the cluster", needed).ifPresent(onOutdated));
+    }
+
+    private static AutoCloseable watch(KafkaAccess kafka, Store store) {
         Thread thread =
                 Thread.ofPlatform().daemon().name("rules-watch").start(() -> run(kafka, store));
         return () -> {
@@ -44,13 +56,13 @@ public final class RulesWatch {
         Admin admin =
                 Admin.create(kafka.withShortTimeout().with(Map.of("client.id", "cyxcloud-rules")));
         try {
-            for (int oldest = 0; oldest < RulesRange.SUPPORTED.newest(); ) {
+            while (true) {
                 Thread.sleep(INTERVAL);
                 try {
-                    RulesRange needed = new ClusterRules(admin).read();
+                    // A broker's list of topics may be outdated.
+                    RulesRange needed = new ClusterRules(admin).read().max(RulesInEffect.cluster());
                     store.save(needed);
                     ClusterRules.adopt(needed);
-                    oldest = needed.oldest();
                 } catch (IOException
                         | LogUnavailableException
                         | KafkaException
@@ -59,7 +71,7 @@ public final class RulesWatch {
                 }
             }
         } catch (InterruptedException _) {
-            LOG.debug("stopped before the finalization");
+            LOG.debug("stopped watching the rules version");
         } finally {
             admin.close(Duration.ZERO);
         }

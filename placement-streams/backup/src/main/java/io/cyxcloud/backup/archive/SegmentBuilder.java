@@ -5,6 +5,7 @@ import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.Redactor;
+import io.cyxcloud.events.codec.RulesHeader;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.LogArchive;
 import io.cyxcloud.events.log.LoggedHeader;
@@ -57,11 +58,16 @@ final class SegmentBuilder<T> {
             case Decoded.Valid<T> valid -> {
                 Optional<byte[]> redacted = redactor.redact(valid.value());
                 byte[] value = redacted.orElse(record.value());
+                List<LoggedHeader> headers = new ArrayList<>(headers(redacted.isPresent()));
+                var rules = record.headers().lastHeader(RulesHeader.NAME);
+                if (rules != null && rules.value() != null) {
+                    headers.add(new LoggedHeader(rules.key(), Bytes.copyOf(rules.value())));
+                }
                 add(
                         record,
                         ArchivedRecords.storedKey(record.key(), valid.value()),
                         Bytes.copyOf(value),
-                        headers(redacted.isPresent()));
+                        headers);
             }
             case Decoded.Foreign<T> _ -> add(record, null, null, List.of(REDACTED));
             case Decoded.Padding<T> _, Decoded.Newer<T> _ -> {}

@@ -17,6 +17,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.log.ClusterRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +118,7 @@ public final class ExportSession implements AutoCloseable {
      * @throws IOException also if the export cannot be restored, and no checkpoint can replace it
      */
     public Optional<StepManifest> run(boolean skipIdle) throws IOException, InterruptedException {
+        ClusterRules.adopt(new ClusterRules(admin).read()); // Later rules may have more topics.
         Optional<StepManifest> step = writeSteps(skipIdle);
         BackupStore view = target.withCurrentKeyOnly();
         boolean isUnverified = !view.equals(verifiedView);

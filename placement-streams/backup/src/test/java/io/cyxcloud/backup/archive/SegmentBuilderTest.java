@@ -9,12 +9,15 @@ import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.codec.Redactor;
+import io.cyxcloud.events.codec.RulesHeader;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.LogArchive.Segment;
+import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
+import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.RelocateData;
 import io.cyxcloud.events.object.ObjectContent;
@@ -250,6 +253,21 @@ class SegmentBuilderTest {
 
         assertThat(RecordDecoder.strict(Topics.OBJECT_EVENTS, () -> 1).classify(record))
                 .isInstanceOf(Decoded.Newer.class);
+    }
+
+    @Test
+    void keepsTheRulesVersion() {
+        var topic = Topics.OBJECT_COMMANDS;
+        byte[] value =
+                AvroCodec.strict(ObjectCommand.class)
+                        .encode(new ObjectCommand.IdleTick(new CommandId(id())));
+        var record = new ConsumerRecord<>(topic.name(), 0, 0, new byte[1], value);
+        RecordMarker.of(topic.name(), value).forEach(record.headers()::add);
+        record.headers().add(RulesHeader.NAME, new byte[] {0, 0, 0, 1});
+        var segment = new SegmentBuilder<>(topic, 1);
+        assertThat(segment.add(record)).isTrue();
+        assertThat(new Segment(0, 1, Bytes.copyOf(segment.finish())).records().getFirst().headers())
+                .contains(new LoggedHeader(RulesHeader.NAME, Bytes.ofHex("00000001")));
     }
 
     @SuppressWarnings("unchecked") // Each topic has the codec of its own type.

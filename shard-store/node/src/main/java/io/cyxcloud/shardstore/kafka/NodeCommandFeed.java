@@ -1,7 +1,6 @@
 package io.cyxcloud.shardstore.kafka;
 
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.disk.DiskCommand;
 import io.cyxcloud.events.log.ConsumerLoop;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -95,19 +94,7 @@ public final class NodeCommandFeed implements AutoCloseable {
     }
 
     private void handle(ConsumerRecord<byte[], byte[]> record) {
-        DiskCommand command;
-        try {
-            command = decoder.read(record).orElse(null);
-        } catch (UnreadableRecordException e) {
-            // Written by a newer version. Commands that are not executed are resent.
-            LOG.error(
-                    "skipping unreadable record {}/{}/{}",
-                    record.topic(),
-                    record.partition(),
-                    record.offset(),
-                    e);
-            return;
-        }
+        DiskCommand command = decoder.read(record).orElse(null);
         if (command == null || !command.disk().equals(node)) {
             return;
         }
