@@ -21,9 +21,9 @@ public record EntityLabels(String path, Map<String, String> tags, boolean disabl
     public static final int TAGS_MAX = 50;
 
     private static final Pattern PATH = Pattern.compile("/|/[!-~]{1,510}/");
-    private static final Pattern KEY =
-            Pattern.compile("(?!(?i)aws:)[\\p{L}\\p{Z}\\p{N}_.:/=+@-]{1,128}");
-    private static final Pattern VALUE = Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+@-]{0,256}");
+    private static final String CHARACTER = "[\\w .:/=+@\\P{ASCII}-]";
+    private static final Pattern KEY = Pattern.compile("(?!(?i)aws:)" + CHARACTER + "{1,128}");
+    private static final Pattern VALUE = Pattern.compile(CHARACTER + "{0,256}");
 
     public EntityLabels {
         tags = Map.copyOf(tags);
@@ -52,7 +52,10 @@ public record EntityLabels(String path, Map<String, String> tags, boolean disabl
                 Objects.requireNonNullElse(change.disabled(), disabled));
     }
 
-    /** Returns the IAM rule that the path or a tag breaks, if any. Does not count the tags. */
+    /**
+     * Returns the IAM rule that the path or a tag breaks, if any. Does not count the tags. Accepts
+     * all characters beyond ASCII, because their classes depend on the JDK's Unicode version.
+     */
     public Optional<String> problem() {
         if (!PATH.matcher(path).matches()) {
             return Optional.of(

@@ -61,12 +61,14 @@ public record ObjectNotification(
     public static Map<String, String> minioMetadata(
             Map<String, String> headers, Map<String, String> userMetadata) {
         Map<String, String> all = new TreeMap<>(headers);
-        userMetadata.forEach((name, value) ->
-                all.put(
-                        WORD_START
-                                .matcher("x-amz-meta-" + name)
-                                .replaceAll(first -> first.group().toUpperCase(Locale.ROOT)),
-                        value));
+        new TreeMap<>(userMetadata)
+                .forEach((name, value) ->
+                        all.put(
+                                WORD_START
+                                        .matcher("x-amz-meta-" + name)
+                                        .replaceAll(
+                                                first -> first.group().toUpperCase(Locale.ROOT)),
+                                value));
         return all;
     }
 

@@ -64,6 +64,7 @@ import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -193,6 +194,7 @@ public final class CyxCloud {
      * annotations of all commands takes longer than most commands run.
      */
     public static CommandLine commandLineFor(String... arguments) {
+        Locale.setDefault(Locale.US); // Formatted numbers end up in replies, rows and file names.
         if (HELP_OPTIONS.containsAll(List.of(arguments))) {
             return commandLine(COMMANDS.stream().map(CyxCloud::summary).toList());
         }

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,18 @@ class CyxCloudTest {
                 .forEach((name, command) ->
                         assertThat(out.toString())
                                 .containsPattern("(?m)^  " + name + " +[A-Z].{10,}\\.$"));
+    }
+
+    @Test
+    void theMachinesLocaleChangesNoNumber() {
+        Locale before = Locale.getDefault();
+        try {
+            Locale.setDefault(Locale.forLanguageTag("ar-EG"));
+            var _ = CyxCloud.commandLineFor("version");
+            assertThat("%,d".formatted(1_000)).isEqualTo("1,000");
+        } finally {
+            Locale.setDefault(before);
+        }
     }
 
     @Test

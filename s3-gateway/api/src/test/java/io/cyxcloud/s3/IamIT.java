@@ -288,6 +288,7 @@ class IamIT {
         assertThat(root.listUserTagsPaginator(b -> b.userName("ann").maxItems(1)).tags())
                 .containsExactly(tag("K", "other"), tag("a", ""));
         rejected("InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(tag("aws:x", ""))));
+        rejected("InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(tag("€", ""))));
         rejected(
                 "InvalidInput", () -> root.tagUser(b -> b.userName("ann").tags(TAG, tag("K", ""))));
 

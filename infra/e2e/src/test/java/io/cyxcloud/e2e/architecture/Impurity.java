@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.architecture;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -9,6 +10,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Defines the types and calls that a pure package must not use: anything whose result is not a
@@ -59,7 +61,31 @@ final class Impurity {
                     "java.lang.Thread.sleep",
                     "java.util.UUID.randomUUID");
 
+    /** Results that differ between machines, runs or JDKs, as the owner and name of a member. */
+    private static final Pattern LOCAL =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "java.lang.(System.(?!arraycopy).*|Runtime\\..*|(Object|Enum|Record).hashCode)",
+                            "java.lang.Math.(random|log.*|exp.*|cbrt)",
+                            "java.lang.Character.(is(Letter|Digit|Alpha|Defined|Upper|Lower).*|getType)",
+                            "java.util.(Objects.hash.*|Collections.shuffle|UUID.randomUUID|(Identity|Weak)HashMap.*)",
+                            "java\\..*(Random.*|parallel.*|getDefault|systemDefault.*|defaultCharset|\\.now)",
+                            "java.text.*"));
+
     private Impurity() {}
+
+    /** Unlike {@link #touch}, this also suits the classes that connect a fold to its store. */
+    static DescribedPredicate<JavaAccess<?>> localInput() {
+        return DescribedPredicate.describe(
+                "the result depends on the machine, the run or the JDK",
+                access -> {
+                    JavaClass owner = access.getTargetOwner();
+                    return LOCAL.matcher(owner.getName() + "." + access.getName()).matches()
+                            || (access.getName().equals("hashCode")
+                                    && (owner.isEnum() || owner.isRecord()));
+                });
+    }
 
     static ArchCondition<JavaClass> touch() {
         return new ArchCondition<>("touch a clock, randomness, I/O, a logger or a framework") {

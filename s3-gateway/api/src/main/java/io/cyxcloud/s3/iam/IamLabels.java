@@ -72,6 +72,7 @@ final class IamLabels {
     static EntityLabels requested(IamCall call) {
         String path = Objects.requireNonNullElse(call.form().first("Path"), "/");
         EntityLabels labels = new EntityLabels(path, call.form().tags(), false);
+        requireCharacters(labels.tags());
         Optional<String> problem = labels.problem();
         if (problem.isPresent()) {
             throw IamError.INVALID_INPUT.failure(problem.get());
@@ -104,10 +105,20 @@ final class IamLabels {
             @Nullable String path,
             Map<String, String> set,
             List<String> remove) {
-
+        requireCharacters(set);
         var _ =
                 call.execute(
                         new ChangeLabels(
                                 call.commandId(), entity, path, set, remove, call.nowMs(), null));
+    }
+
+    /** Completes {@link EntityLabels#problem}. */
+    private static void requireCharacters(Map<String, String> tags) {
+        tags.forEach((key, value) -> {
+            if (!(key + value).matches("[\\p{ASCII}\\p{L}\\p{Z}\\p{N}]*")) {
+                throw IamError.INVALID_INPUT.failure(
+                        "A tag may have only letters, digits, spaces or any of _.:/=+-@.");
+            }
+        });
     }
 }

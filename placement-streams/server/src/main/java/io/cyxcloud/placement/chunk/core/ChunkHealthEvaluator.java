@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,9 @@ public final class ChunkHealthEvaluator {
                 row.holders().stream()
                         .filter(holder -> holder.state() == ShardState.STORED)
                         .filter(holder -> unavailable.isStable(holder.disk()))
-                        .collect(Collectors.groupingBy(ShardHolder::index));
+                        .collect(
+                                Collectors.groupingBy(
+                                        ShardHolder::index, TreeMap::new, Collectors.toList()));
         if (copies.size() < shape.scheme().totalShards()) {
             return List.of();
         }

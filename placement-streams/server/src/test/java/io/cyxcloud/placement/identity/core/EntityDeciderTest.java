@@ -226,4 +226,12 @@ class EntityDeciderTest {
         assertAccepted(attach("p3", true)); // Repeating an attachment or membership is idempotent.
         assertAccepted(join("g3", true));
     }
+
+    @Test
+    void aTagIsDecidedWithoutTheJdksUnicodeTables() {
+        String unassigned = Character.toString(0x50000);
+        assertThat(new EntityLabels("/", Map.of(unassigned, "a _.:/=+@-"), false).problem())
+                .isEmpty();
+        assertThat(new EntityLabels("/", Map.of("*", ""), false).problem()).isPresent();
+    }
 }
