@@ -1,6 +1,7 @@
 package io.cyxcloud.admin.api;
 
 import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.backup.checkpoint.IdentityEnd;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.machine.disk.RunDirectory;
@@ -99,6 +100,7 @@ public final class AdminCluster implements AutoCloseable {
                         Credential.root(
                                 root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"),
                         new SecretCipher(process.keys(config)));
+        IdentityEnd end = IdentityEnd.of(process);
         return process.shared(
                         IdentityFollower.class,
                         () ->
@@ -108,7 +110,7 @@ public final class AdminCluster implements AutoCloseable {
                                         () ->
                                                 FoldCommits.awaitEvents(
                                                         process.kafka(), AggregateKind.IDENTITY),
-                                        () -> FoldCommits.identityEnd(process.kafka())))
+                                        end))
                 .credentials();
     }
 

@@ -3,6 +3,7 @@ package io.cyxcloud.server.roles;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.minio.MinioAdmin;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.backup.checkpoint.IdentityEnd;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.integrity.Alert;
 import io.cyxcloud.events.log.AuditLog;
@@ -205,7 +206,7 @@ final class GatewayRole {
                                 () ->
                                         FoldCommits.awaitEvents(
                                                 context.kafka(), AggregateKind.IDENTITY),
-                                () -> FoldCommits.identityEnd(context.kafka())));
+                                IdentityEnd.of(context)));
         var minio =
                 new MinioAdmin(
                         parts.add(AdminCluster.serving(config, context)),

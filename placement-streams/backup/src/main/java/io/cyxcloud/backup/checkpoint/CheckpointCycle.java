@@ -1,8 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.backup.archive.ArchiveExpiry;
-import io.cyxcloud.backup.archive.ArchiveWriter;
-import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.BackupFile;
@@ -20,11 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
@@ -43,11 +39,8 @@ final class CheckpointCycle {
     private static final Duration FOLD_WAIT = Duration.ofSeconds(10);
 
     private static final Duration PURGE_FOLD_WAIT = Duration.ofMinutes(2);
-    private static final Duration EXPIRE_INTERVAL_MAX = Duration.ofHours(1);
-    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(20);
 
-    /** Fewer records are not worth another archive file for each partition. */
-    private static final long UNARCHIVED_COMMANDS_MAX = 4_000;
+    private static final Duration MEASURE_INTERVAL = Duration.ofSeconds(20);
 
     private final CheckpointContext context;
     private final CheckpointSchedule schedule;
@@ -58,18 +51,11 @@ final class CheckpointCycle {
     private final Truncation truncation;
     private final Progress progress;
     private final VerifiedCheckpoints verified;
-    private final ArchiveWriter archive;
-    private final ArchiveExpiry expiry;
+    private final ArchiveCycle archive;
     private final BaseImages bases;
     private final LogGrowth growth;
 
-    private Map<TopicPartition, Long> archived = Map.of();
     private long measuredNs = System.nanoTime();
-    private long nextArchiveNs = System.nanoTime();
-    private long nextExpireNs = System.nanoTime();
-
-    /** Short at first, because the disks report lost files soon after a recovery. */
-    private long expirePauseMs = 30_000;
 
     /** The number of this leader's checkpoint that failed before its manifest; 0 if none did. */
     private long abandoned;
@@ -97,15 +83,14 @@ final class CheckpointCycle {
                         backup,
                         new LogBackup(context.files().diskFiles(), backup.id()),
                         context.config().checkpointEvery());
-        this.archive =
-                new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
-        this.expiry =
+        var expiry =
                 new ArchiveExpiry(
                         new ObservedStore(context.files(), progress),
                         context.config().archiveRetention(),
                         backup.id().generation(),
                         this::snapshot,
                         this::cover);
+        this.archive = new ArchiveCycle(context, topics, truncation, expiry, progress);
     }
 
     /** Measures the log. */
@@ -138,7 +123,9 @@ final class CheckpointCycle {
             LOG.debug("A checkpoint is due: {}", reason.get());
             var _ = write(false);
         }
-        maintainArchive();
+        if (archive.maintain()) {
+            cover();
+        }
         var _ = removeObsolete(false, false);
         truncation.sweep(verified.kept().orElse(null));
     }
@@ -248,7 +235,7 @@ final class CheckpointCycle {
         }
 
         progress.enter(CheckpointStage.ARCHIVE);
-        archiveAll();
+        archive.archiveAll();
 
         progress.enter(CheckpointStage.CUT);
         CheckpointManifest parent = newest().orElse(null);
@@ -267,7 +254,7 @@ final class CheckpointCycle {
         abandoned = step.number();
         try (var files = new CheckpointFiles(context, backup, topics, step, cuts, progress)) {
             progress.enter(CheckpointStage.FILES);
-            manifest = files.write(parent, mode(current, cuts), base, archived);
+            manifest = files.write(parent, mode(current, cuts), base, archive.archived());
             verified.trust(files.verified());
         } catch (OperatorException e) {
             verified.distrust(); // The base may have been damaged since it was verified.
@@ -323,74 +310,6 @@ final class CheckpointCycle {
         }
     }
 
-    /**
-     * The checkpoint must copy the records that arrive meanwhile, with their inline bodies. So this
-     * repeats for as long as a round halves them.
-     */
-    private void archiveAll() throws IOException, InterruptedException {
-        long before;
-        long left = Long.MAX_VALUE;
-        do {
-            before = left;
-            archive(topics.archived());
-            left =
-                    topics
-                            .offsets()
-                            .endOffsets(
-                                    topics.of(Topics.OBJECT_COMMANDS),
-                                    IsolationLevel.READ_COMMITTED)
-                            .entrySet()
-                            .stream()
-                            .mapToLong(
-                                    end -> end.getValue() - archived.getOrDefault(end.getKey(), 0L))
-                            .sum();
-        } while (left > UNARCHIVED_COMMANDS_MAX && left < before / 2);
-    }
-
-    private void archive(List<TopicPartition> partitions) throws IOException, InterruptedException {
-        archived = archive.archive(topics.offsets().committed(partitions));
-        nextArchiveNs = System.nanoTime() + schedule.intervalMs() * 1_000_000;
-    }
-
-    /** The access log grows without checkpoints, and the archive expires without any change. */
-    private void maintainArchive() throws IOException, InterruptedException {
-        boolean changed = false;
-        if (System.nanoTime() - nextArchiveNs >= 0) {
-            List<TopicPartition> accessLog = topics.of(Topics.ACCESS_LOG);
-            Map<TopicPartition, Long> done =
-                    archived.isEmpty() ? topics.offsets().startOffsets(accessLog) : archived;
-            if (topics.offsets().committed(accessLog).entrySet().stream()
-                    .anyMatch(end -> end.getValue() > done.getOrDefault(end.getKey(), 0L))) {
-                archive(accessLog);
-                changed = true;
-            }
-        }
-        truncation.restoreRewritten(progress);
-        if (System.nanoTime() - nextExpireNs >= 0) {
-            // Scheduled first, so that a baseline that fails does not stop truncation.
-            long retentionMs = context.config().archiveRetention().toMillis();
-            long pauseMs =
-                    retentionMs == 0 ? expirePauseMs : Math.min(expirePauseMs, retentionMs / 4);
-            nextExpireNs = System.nanoTime() + pauseMs * 1_000_000;
-            expirePauseMs = Math.min(2 * expirePauseMs, EXPIRE_INTERVAL_MAX.toMillis());
-            changed |= expiry.expire(context.kafka(), System.currentTimeMillis(), lostFiles()) > 0;
-        }
-        if (changed) {
-            cover();
-        }
-    }
-
-    private Set<String> lostFiles() throws IOException, InterruptedException {
-        Set<String> lost = new HashSet<>();
-        for (String name : context.files().list(FileArchive.DIRECTORY)) {
-            if (context.files().isLost(name)) {
-                lost.add(name);
-            }
-            progress.proceed();
-        }
-        return lost;
-    }
-
     private CheckpointEvents snapshot() throws IOException, InterruptedException {
         long before = steps.lastNumber();
         var _ = write(false);
@@ -399,7 +318,7 @@ final class CheckpointCycle {
                         .orElseThrow(() -> new IOException("the new checkpoint is damaged"));
         Path scratch = context.tempDirectory().resolve("baseline");
         return new CheckpointEvents(
-                backup, written, System.currentTimeMillis(), archived, scratch, progress);
+                backup, written, System.currentTimeMillis(), archive.archived(), scratch, progress);
     }
 
     /** Truncates the log and deletes files, and returns the names of those. */
@@ -407,7 +326,8 @@ final class CheckpointCycle {
             throws IOException, InterruptedException {
         KeptCheckpoints<TopicPartition> kept = verified.kept().orElse(null);
         Map<TopicPartition, Long> limits = new HashMap<>();
-        topics.of(Topics.ACCESS_LOG).forEach(p -> limits.put(p, archived.getOrDefault(p, 0L)));
+        topics.of(Topics.ACCESS_LOG)
+                .forEach(p -> limits.put(p, archive.archived().getOrDefault(p, 0L)));
         boolean keepWindow = !purge && growth.logBytes() <= schedule.logBytesMax();
         if (kept == null) {
             truncation.truncate(limits, keepWindow);

@@ -2,16 +2,12 @@ package io.cyxcloud.backup.checkpoint;
 
 import io.cyxcloud.backup.format.CausalEndOffsets;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.placement.server.PlacementService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -57,15 +53,6 @@ public final class FoldCommits {
                     "metadata has not committed its latest events; run 'cyxcloud status', and try again");
         }
         var _ = offsets.committed(partitions(admin, kind.outputs().getFirst().name()));
-    }
-
-    /** Returns the identity events' high watermark, from a leader that another replica confirms. */
-    public static long identityEnd(KafkaAccess kafka)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        try (var ends = PlacementService.openEndOffsets(kafka)) {
-            return ends.endOffset(Topics.IDENTITY_EVENTS, 0)
-                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        }
     }
 
     /**

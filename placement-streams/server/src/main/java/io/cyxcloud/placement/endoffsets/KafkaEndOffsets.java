@@ -58,6 +58,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private final Map<Integer, BrokerEndOffsetFetcher> brokers = new ConcurrentHashMap<>();
     private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
     private final BackgroundThread thread = new BackgroundThread("log-leaders");
+    private volatile int refreshMs = METADATA_REFRESH_MS;
     private volatile String leaderAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
@@ -82,6 +83,12 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         this.local = local;
         this.lookup = lookup;
         thread.start(this::run);
+    }
+
+    /** Refreshes the leaders less often, for a caller that asks rarely. Returns this instance. */
+    public KafkaEndOffsets withSlowRefresh() {
+        refreshMs = KafkaAccess.METADATA_AGE_MS;
+        return this;
     }
 
     @Override
@@ -158,7 +165,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private void run() {
         try (lookup) {
             while (!unrouted.isClosed()) {
-                var batch = unrouted.takeBatch(METADATA_REFRESH_MS);
+                var batch = unrouted.takeBatch(refreshMs);
                 route(batch);
             }
         } catch (InterruptedException e) {

@@ -315,7 +315,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
 
     /** Opens a source of end offsets for another role. The caller closes it. */
     public static EndOffsetSource openEndOffsets(KafkaAccess kafka) {
-        return new KafkaEndOffsets(kafka, LocalBrokers.NONE);
+        return new KafkaEndOffsets(kafka, LocalBrokers.NONE).withSlowRefresh();
     }
 
     /** Returns the consumer group id, with which changelogs and transactional ids start. */
