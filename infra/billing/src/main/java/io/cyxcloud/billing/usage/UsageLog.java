@@ -51,6 +51,7 @@ public final class UsageLog {
     private static final List<Topic<?>> OWNERS = List.of(Topics.BUCKET_EVENTS, Topics.DISK_EVENTS);
 
     private final KafkaAccess kafka;
+    private long firstMs = Long.MAX_VALUE;
 
     public UsageLog(KafkaAccess kafka) {
         this.kafka = kafka;
@@ -73,9 +74,10 @@ public final class UsageLog {
 
     /** Returns the day of the first bucket or disk event, or empty in a new cluster. */
     public Optional<Day> firstDay() {
-        long[] firstMs = {Long.MAX_VALUE};
-        readAll(OWNERS, entry -> firstMs[0] = Math.min(firstMs[0], entry.timestampMs()));
-        return firstMs[0] == Long.MAX_VALUE ? Optional.empty() : Optional.of(Day.of(firstMs[0]));
+        if (firstMs == Long.MAX_VALUE) {
+            readAll(OWNERS, entry -> firstMs = Math.min(firstMs, entry.timestampMs()));
+        }
+        return firstMs == Long.MAX_VALUE ? Optional.empty() : Optional.of(Day.of(firstMs));
     }
 
     /** Returns the first day of which no record has expired; 1970-01-01 if none has at all. */

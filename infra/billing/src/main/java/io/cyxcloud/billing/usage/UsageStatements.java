@@ -133,6 +133,13 @@ public final class UsageStatements {
                 : List.of();
     }
 
+    /** Returns a month's {@link ClosedDays#missing} days. Reads the log only if it has a gap. */
+    public List<Day> missing(ClosedDays closed, YearMonth month) {
+        return closed.missing(Day.of(beginMs(month))).isEmpty()
+                ? List.of()
+                : log.firstDay().map(closed::missing).orElse(List.of());
+    }
+
     private static long beginMs(YearMonth month) {
         return month.atDay(1).toEpochDay() * Day.LENGTH_MS;
     }

@@ -111,7 +111,7 @@ public final class UsageCommand implements Callable<Integer> {
         Map<String, String> names = userNames(kafka);
         List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
         Terminal.write(spec, text(lines, names));
-        List<Day> missing = new UsageLog(kafka).firstDay().map(closed::missing).orElse(List.of());
+        List<Day> missing = all.missing(closed, YearMonth.parse(prefix));
         if (!missing.isEmpty()) {
             throw new OperatorException(
                     "the totals lack the days %s, whose statements are lost, or whose events expired before 'usage close' ran"
