@@ -118,6 +118,14 @@ public final class AvroCodec<T> {
                 .map(earlier -> new SchemaDowngrade(bundle.current(to.type), earlier));
     }
 
+    /**
+     * Encodes in the first released schema that can carry the value, so that a finalization does
+     * not change the bytes. Use it for keys, digests and other clusters.
+     */
+    public byte[] encodeOldest(T value) {
+        return encode(value, new RulesRange(RulesRange.FIRST, RulesInEffect.cluster().newest()));
+    }
+
     /** Encodes in the newest schema, for a temporary file or one that includes its schema. */
     public byte[] encodeNewest(T value) {
         return write(value, writerSchema(value));

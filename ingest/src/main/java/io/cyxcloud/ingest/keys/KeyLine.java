@@ -77,7 +77,10 @@ final class KeyLine {
         boolean locked =
                 fields[0].equals(LOCKED_FORMAT) && fields.length == 6 && fields[2].equals(ARGON);
         if (!unlocked && !locked) {
-            if (fields[0].matches("cyx-kek-([3-9]|\\d{2,9})")) {
+            // No checksum covers the number, so a later format must have another field count.
+            if (fields[0].matches("cyx-kek-([3-9]|\\d{2,9})")
+                    && fields.length != 3
+                    && fields.length != 6) {
                 throw failure(
                         "%s has format %s, which needs a newer version of CyxCloud"
                                 .formatted(file, fields[0]));

@@ -1,6 +1,7 @@
 package io.cyxcloud.ingest.keys;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RulesException;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.object.EncryptedLabel;
 import io.cyxcloud.events.object.PackIndex;
@@ -52,6 +53,7 @@ public final class LabelCipher {
      *
      * @throws io.cyxcloud.ingest.error.IngestException {@code KEY} if the label was encrypted with
      *     an unknown key
+     * @throws RulesException if it has a newer schema
      */
     public Optional<StreamLabel> decrypt(StreamId stream, byte[] bytes) {
         return decrypt(LABEL_PURPOSE + stream, bytes, LABELS);
@@ -73,18 +75,26 @@ public final class LabelCipher {
 
     private byte[] encrypt(String associatedData, byte[] plain) {
         EncryptedSegment encrypted = EncryptedSegment.encrypt(keys, ascii(associatedData), plain);
-        return ENCRYPTED_LABELS.encode(new EncryptedLabel(encrypted.key(), encrypted.ciphertext()));
+        return ENCRYPTED_LABELS.encodeOldest(
+                new EncryptedLabel(encrypted.key(), encrypted.ciphertext()));
     }
 
     private <T> Optional<T> decrypt(String associatedData, byte[] bytes, AvroCodec<T> codec) {
+        EncryptedLabel encrypted;
         try {
-            EncryptedLabel encrypted = ENCRYPTED_LABELS.decode(bytes);
-            byte[] plain =
-                    new EncryptedSegment(encrypted.key(), encrypted.ciphertext())
-                            .decrypt(keys, ascii(associatedData));
-            return plain == null ? Optional.empty() : Optional.of(codec.decode(plain));
+            encrypted = ENCRYPTED_LABELS.decode(bytes);
         } catch (UnreadableRecordException e) {
             return Optional.empty();
+        }
+        byte[] plain =
+                new EncryptedSegment(encrypted.key(), encrypted.ciphertext())
+                        .decrypt(keys, ascii(associatedData));
+        try {
+            return Optional.ofNullable(plain).map(codec::decode);
+        } catch (UnreadableRecordException e) { // It is authentic, so this is not damage.
+            throw new RulesException(
+                    associatedData
+                            + " is from a newer version of CyxCloud. Run that version, or a later one");
         }
     }
 

@@ -73,7 +73,10 @@ class FileKeyProviderTest {
         assertThatThrownBy(() -> FileKeyProvider.open(file()))
                 .isInstanceOf(IngestException.class)
                 .hasMessageContaining("is not a key file");
-        Files.writeString(file(), "cyx-kek-99 other fields\n");
+        Files.writeString(file(), line.replace("cyx-kek-1", "cyx-kek-3"));
+        assertThatThrownBy(() -> FileKeyProvider.open(file()))
+                .hasMessageContaining("is not a key file");
+        Files.writeString(file(), "cyx-kek-99 three other fields\n");
         assertThatThrownBy(() -> FileKeyProvider.open(file()))
                 .hasMessageContaining("needs a newer version");
     }

@@ -61,7 +61,8 @@ public record Disk(Path root, DiskLabel label) {
         return Stream.concat(Stream.of(directory), ofRoles)
                 .flatMap(marked -> DataFormat.problemIn(marked).stream())
                 .findFirst()
-                .or(() -> DiskLabel.formatIn(directory).flatMap(DataFormat.LAYOUT::problem));
+                .or(() -> DiskLabel.formatIn(directory).flatMap(DataFormat.LAYOUT::problem))
+                .or(() -> RosterFile.problem(directory.resolve(SHARED).resolve(RosterFile.NAME)));
     }
 
     public int number() {

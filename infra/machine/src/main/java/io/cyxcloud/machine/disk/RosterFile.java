@@ -1,9 +1,11 @@
 package io.cyxcloud.machine.disk;
 
+import com.fasterxml.jackson.databind.JsonMappingException;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.Roster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The roster as checksummed JSON, on disks and between machines. Thread-safe. */
 public final class RosterFile {
@@ -18,6 +20,19 @@ public final class RosterFile {
     /** Throws {@link IOException} if the file is missing or damaged. */
     public static Roster read(Path file) throws IOException {
         return CheckedJson.read(file, Roster.class);
+    }
+
+    /** Says that a file is too new if it has a valid checksum, but values that are unknown here. */
+    static Optional<String> problem(Path file) {
+        try {
+            var _ = read(file);
+            return Optional.empty();
+        } catch (JsonMappingException _) {
+            return Optional.of(
+                    "has a roster from a newer version of CyxCloud. Run that version, or a later one");
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     /** Replaces the file durably. Its directory must exist. */

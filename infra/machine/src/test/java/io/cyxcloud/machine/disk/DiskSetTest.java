@@ -177,6 +177,10 @@ class DiskSetTest {
     void aNewerLabelIsNotReplacedByItsSpareCopy() throws IOException {
         start("a", "b");
         closeAll();
+        Files.writeString(
+                root.resolve("b/cluster/roster.json"),
+                CheckedJson.encode(Map.of("machines", List.of(Map.of("state", "LATER")))));
+        assertRejected("has a roster from a newer version", "new", "a", "b");
         Files.writeString(root.resolve("b/disk.json"), CheckedJson.encode(Map.of("format", 999)));
         assertRejected("has layout format 999 from a newer version", "new", "a", "b");
     }

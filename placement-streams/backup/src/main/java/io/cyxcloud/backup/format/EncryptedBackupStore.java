@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.format;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.crypto.EncryptedSegment;
@@ -48,6 +49,10 @@ public record EncryptedBackupStore(BackupStore stored, KeyProvider keys, @Nullab
         Optional<byte[]> file = stored.find(name);
         try {
             return file.map(content -> decrypt(name, content));
+        } catch (UnknownSchemaException e) {
+            throw new UnsupportedFormatException(
+                    this
+                            + " is from a newer version of CyxCloud. Run that version, or a later one");
         } catch (IngestException e) {
             throw new IOException(
                     "cannot decrypt %s: %s. Use the key file of its cluster"
@@ -95,14 +100,14 @@ public record EncryptedBackupStore(BackupStore stored, KeyProvider keys, @Nullab
             throw unreadable(name, "is damaged, or in an earlier format");
         }
         int keyEnd = HEADER_BYTES + Math.clamp(header.getInt(), 0, file.length - HEADER_BYTES);
-        WrappedKey key = KEYS.decode(Arrays.copyOfRange(file, HEADER_BYTES, keyEnd));
+        WrappedKey key = KEYS.decodeExactly(Arrays.copyOfRange(file, HEADER_BYTES, keyEnd));
         if (keys.isDestroyed(key.kekId())) {
             throw unreadable(name, "needs a key version that was destroyed");
         }
         if (onlyKekId != null && !onlyKekId.equals(key.kekId())) {
             throw unreadable(name, "needs a retired key version");
         }
-        Bytes ciphertext = Bytes.copyOf(Arrays.copyOfRange(file, keyEnd, file.length));
+        Bytes ciphertext = Bytes.copyOf(header.position(keyEnd));
         byte[] content = new EncryptedSegment(key, ciphertext).decrypt(keys, associatedData(name));
         if (content == null) {
             throw unreadable(name, "was changed or renamed");

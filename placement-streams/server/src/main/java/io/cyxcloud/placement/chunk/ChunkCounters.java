@@ -92,7 +92,7 @@ record ChunkCounters(Rows rows) {
 
     private void addChunk(ChunkRow row, int sign) {
         if (row.level() != ChunkLevels.NONE) {
-            byte[] coding = CODING.encode(ChunkTally.coding(row.shape()));
+            byte[] coding = CODING.encodeOldest(ChunkTally.coding(row.shape()));
             add(new KeyBuilder('n').bytes(coding).key(), row.level(), ChunkTally.sum(row, sign));
         }
     }

@@ -44,7 +44,7 @@ final class ChunkDigestFilter implements DigestFilter {
         ChunkRow row = ChunkView.CHUNK.decode(bytes);
         return row.released() || row.shape() == null
                 ? null
-                : ChunkView.CHUNK.encode(
+                : ChunkView.CHUNK.encodeOldest(
                         row.withEmittedHealth(null).withOverdue(false).withLevel(0));
     }
 
@@ -55,7 +55,7 @@ final class ChunkDigestFilter implements DigestFilter {
         }
         PackRow pack = row.pack();
         GenerationsRow reencoded = row.reencoded();
-        return STREAM.encode(
+        return STREAM.encodeOldest(
                 new StreamRow(
                         row.owners(),
                         row.sources(),

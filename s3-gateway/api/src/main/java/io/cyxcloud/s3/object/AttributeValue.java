@@ -44,7 +44,7 @@ public final class AttributeValue {
                 attributes.tags());
         return Base64.getEncoder()
                 .encodeToString(
-                        CODEC.encode(
+                        CODEC.encodeOldest(
                                 attributes.withAcl(ObjectAcls.effectiveAcl(version, call.acls()))));
     }
 
