@@ -17,20 +17,22 @@ final class AvroLengths {
      * Reads one datum and discards it.
      *
      * @param sizeBytes size of the whole binary, which no length or count may exceed
+     * @return the number of values, including nested ones
      * @throws IOException if the datum is truncated or a length is impossible
      */
-    static void check(Schema schema, BinaryDecoder in, int sizeBytes) throws IOException {
+    static long check(Schema schema, BinaryDecoder in, int sizeBytes) throws IOException {
+        long values = 1;
         switch (schema.getType()) {
             case RECORD -> {
                 for (Schema.Field field : schema.getFields()) {
-                    check(field.schema(), in, sizeBytes);
+                    values += check(field.schema(), in, sizeBytes);
                 }
             }
-            case UNION -> check(schema.getTypes().get(in.readIndex()), in, sizeBytes);
+            case UNION -> values += check(schema.getTypes().get(in.readIndex()), in, sizeBytes);
             case ARRAY -> {
                 for (long count = in.readArrayStart(); count != 0; count = in.arrayNext()) {
                     for (int remaining = bounded(count, sizeBytes); remaining > 0; remaining--) {
-                        check(schema.getElementType(), in, sizeBytes);
+                        values += check(schema.getElementType(), in, sizeBytes);
                     }
                 }
             }
@@ -38,7 +40,7 @@ final class AvroLengths {
                 for (long count = in.readMapStart(); count != 0; count = in.mapNext()) {
                     for (int remaining = bounded(count, sizeBytes); remaining > 0; remaining--) {
                         in.skipFixed(bounded(in.readLong(), sizeBytes));
-                        check(schema.getValueType(), in, sizeBytes);
+                        values += check(schema.getValueType(), in, sizeBytes);
                     }
                 }
             }
@@ -50,6 +52,7 @@ final class AvroLengths {
             case BOOLEAN -> in.readBoolean();
             case NULL -> {}
         }
+        return values;
     }
 
     /**

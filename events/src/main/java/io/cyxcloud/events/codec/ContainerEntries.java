@@ -27,17 +27,22 @@ final class ContainerEntries {
     /** For all but the last block, because each one costs a decompressor. */
     private static final int BLOCK_BYTES_MIN = 4 << 10;
 
+    /** About the heap that a decoded value takes, however few bytes encode it. */
+    static final int VALUE_BYTES = 32;
+
     private static final int SCHEMA_BYTES_MAX = 64 << 10;
     private static final int SCHEMA_TYPES_MAX = 256;
 
     private final BinaryDecoder file;
     private final Schema schema;
     private final byte[] sync;
+    private final long bytesMax;
     private BinaryDecoder block = decoder(new byte[0]);
     private long remaining;
 
     ContainerEntries(byte[] content) throws IOException {
         file = decoder(content);
+        bytesMax = Expansion.bytesMax(content.length);
         require(
                 Arrays.equals(fixed(DataFileConstants.MAGIC.length), DataFileConstants.MAGIC),
                 "it has no Avro header");
@@ -69,15 +74,17 @@ final class ContainerEntries {
                 return null;
             }
             remaining = file.readLong();
+            int plainMax = (int) Math.min(bytesMax, BLOCK_BYTES_MAX);
             byte[] plain;
             try (var in =
                     new ZstdCompressorInputStream(new ByteArrayInputStream(Mappings.bytes(file)))) {
-                plain = in.readNBytes(BLOCK_BYTES_MAX + 1);
+                plain = in.readNBytes(plainMax + 1);
             }
-            require(plain.length <= BLOCK_BYTES_MAX, "a block is too large");
+            require(plain.length <= plainMax, "a block is too large");
             BinaryDecoder checked = decoder(plain);
             for (long i = 0; i < remaining; i++) {
-                AvroLengths.check(schema, checked, plain.length);
+                long values = AvroLengths.check(schema, checked, plain.length);
+                require(values * VALUE_BYTES <= bytesMax, "an entry has too many values");
             }
             require(
                     checked.isEnd() && Arrays.equals(fixed(sync.length), sync),

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -11,10 +12,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
+import org.apache.avro.file.DataFileConstants;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
+import org.apache.avro.io.BinaryData;
 import org.apache.avro.io.Decoder;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +32,14 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     private final AvroCodec<T> codec;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final DataFileWriter<GenericRecord> writer;
+    private final Schema schema;
+    private long blockBytes;
+    private long expandedBytes;
 
     /** Starts an empty file. */
     public ContainerFile(AvroCodec<T> codec) {
         this.codec = codec;
-        Schema schema = codec.schema();
+        this.schema = codec.schema();
         this.writer =
                 new DataFileWriter<GenericRecord>(new GenericDatumWriter<>(schema))
                         .setCodec(CodecFactory.zstandardCodec(ZSTD_LEVEL))
@@ -48,6 +54,12 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     public void add(T value) {
         try {
             byte[] encoded = codec.encodeNewest(value);
+            long values = AvroLengths.check(schema, AvroCodec.body(encoded), encoded.length);
+            blockBytes = Math.min(blockBytes, BLOCK_BYTES) + encoded.length; // an upper bound
+            expandedBytes =
+                    Math.max(
+                            expandedBytes,
+                            Math.max(blockBytes, values * ContainerEntries.VALUE_BYTES));
             writer.appendEncoded(
                     ByteBuffer.wrap(
                             encoded,
@@ -58,10 +70,23 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
         }
     }
 
-    /** Closes the file and returns its bytes. */
+    /** Closes the file and returns its bytes, padded as {@link Expansion} requires. */
     public byte[] finish() {
         close();
-        return out.toByteArray();
+        byte[] file = out.toByteArray();
+        int padding = Expansion.paddingBytes(expandedBytes, file.length);
+        if (padding == 0) {
+            return file;
+        }
+        // One more block of the header's map: a count of 1, the key "p", and zeros.
+        byte[] entry = {2, 2, 'p', 0, 0, 0, 0, 0};
+        int entryBytes = 3 + BinaryData.encodeInt(padding, entry, 3) + padding;
+        int at = DataFileConstants.MAGIC.length;
+        return ByteBuffer.allocate(file.length + entryBytes)
+                .put(file, 0, at)
+                .put(Arrays.copyOf(entry, entryBytes))
+                .put(file, at, file.length - at)
+                .array();
     }
 
     @Override

@@ -50,8 +50,11 @@ public interface LogArchive {
      * @param file a {@link ContainerFile} of a few MiB at most, which may extend beyond the range
      */
     record Segment(long from, long to, Bytes file) {
-        /** Ten times what a writer puts into a file. */
-        private static final long DECODED_BYTES_MAX = 40 << 20;
+        /** Above what a writer puts into a file, including the overhead. */
+        private static final long DECODED_BYTES_MAX = 16 << 20;
+
+        /** The heap that a record or a header takes in addition to its content. */
+        private static final long OVERHEAD_BYTES = 128;
 
         /** Decodes the records in the range, in offset order. */
         public List<LoggedRecord> records() {
@@ -61,7 +64,8 @@ public interface LogArchive {
                     file.toArray(),
                     RECORDS,
                     record -> {
-                        if (sizeBytes.addAndGet(record.size()) > DECODED_BYTES_MAX) {
+                        long overhead = OVERHEAD_BYTES * (1 + record.headers().size());
+                        if (sizeBytes.addAndGet(record.size() + overhead) > DECODED_BYTES_MAX) {
                             throw new UnreadableRecordException("an archive file is too large");
                         }
                         records.add(record);

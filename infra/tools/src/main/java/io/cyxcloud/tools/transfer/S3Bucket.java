@@ -2,11 +2,13 @@ package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
 import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -36,13 +38,18 @@ public final class S3Bucket implements AutoCloseable {
                 S3Endpoint.bucketConfiguration(connection.region()).getBytes(UTF_8));
     }
 
-    /** Returns an object's bytes, or empty if the object or the bucket does not exist. */
+    /** Returns a file of an export, or empty if the object or the bucket does not exist. */
     public Optional<byte[]> get(String key) throws IOException, InterruptedException {
         return run(
                 key,
                 _ -> {
                     try (InputStream body = bucket.client().open(bucket.request("GET", key))) {
-                        return Optional.of(body.readAllBytes());
+                        byte[] content = body.readNBytes(BackupStore.EXPORTED_BYTES_MAX);
+                        if (body.read() >= 0) {
+                            throw new OperatorException(
+                                    key + " in " + this + " is damaged: it is too large");
+                        }
+                        return Optional.of(content);
                     } catch (RejectedRequestException e) {
                         if (e.status() == 404) {
                             return Optional.empty();

@@ -13,6 +13,9 @@ public interface BackupStore {
     /** The size limit of a file, which is held in memory while it is read or written. */
     int FILE_BYTES_MAX = (32 << 20) - 1; // With a format byte, it fills one chunk of any scheme.
 
+    /** A larger file of an export is damaged. Its steps may exceed the limit above. */
+    int EXPORTED_BYTES_MAX = 48 << 20;
+
     /**
      * Returns a file's content; empty if it does not exist.
      *

@@ -25,7 +25,7 @@ public record DirectoryBackupStore(Path root) implements BackupStore {
             throw new OperatorException(name + " is not a file in " + root);
         }
         try {
-            if (Files.size(root.resolve(name)) > 4L * FILE_BYTES_MAX) {
+            if (Files.size(root.resolve(name)) > EXPORTED_BYTES_MAX) {
                 throw new OperatorException(name + " in " + root + " is damaged: it is too large");
             }
             return Optional.of(Files.readAllBytes(root.resolve(name)));

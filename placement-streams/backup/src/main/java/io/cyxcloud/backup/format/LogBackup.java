@@ -1,7 +1,5 @@
 package io.cyxcloud.backup.format;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.format.RowCursor.Change;
 import io.cyxcloud.backup.format.core.BackupFile;
 import io.cyxcloud.backup.format.core.CheckpointManifest;
@@ -9,7 +7,6 @@ import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StoreImage;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
-import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.KeyRange;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
@@ -32,8 +29,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,10 +60,11 @@ public final class LogBackup {
     /** Describes about 10,000 data files. A larger JSON file only lists its parts. */
     private static final int PART_BYTES_MAX = 2 << 20;
 
-    /**
-     * For a smaller shared file, three more files would cost more than the bytes that they save.
-     */
+    /** For a smaller shared file, three more files would cost more than they save. */
     private static final int SPLIT_BYTES_MIN = 384 << 10;
+
+    /** A merge holds a file of each run. A writer needs a billion checkpoints to reach this. */
+    private static final int RUNS_MAX = 256;
 
     private final LogId id;
     private final BackupStore files;
@@ -130,8 +126,7 @@ public final class LogBackup {
 
     /** Like {@link #checkpoint(String)}, given the checkpoint's number. */
     public CheckpointManifest checkpoint(long number) throws IOException {
-        String prefix = String.format(Locale.ROOT, "%s%010d-", CHECKPOINTS, number);
-        List<String> names = files.list(prefix);
+        var names = files.list(String.format(Locale.ROOT, "%s%010d-", CHECKPOINTS, number));
         if (names.isEmpty()) {
             throw new OperatorException("checkpoint " + number + " is missing in " + files);
         }
@@ -140,26 +135,23 @@ public final class LogBackup {
 
     /** Reads a JSON file. Throws like {@link #checkpoint(String)}. */
     public <T> T document(String name, Class<T> type) throws IOException {
-        try {
-            JsonNode json = parse(name, requireIntact(name, JSON), JsonNode.class);
-            if (name.startsWith(CHECKPOINTS)) {
-                ManifestChain.requireFormat(files, json.path("format").asInt());
-            }
-            if (!json.has("parts")) {
-                return Json.STORED.treeToValue(json, type);
-            }
-            var whole = new ByteArrayOutputStream();
-            Set<String> seen = new TreeSet<>();
-            for (JsonNode part : json.path("parts")) {
-                if (!seen.add(part.asText())) {
-                    throw damaged(name, "it repeats a part");
-                }
-                whole.write(requireIntact(part.asText(), PART));
-            }
-            return parse(name, whole.toByteArray(), type);
-        } catch (JsonProcessingException e) {
-            throw damaged(name, e.getOriginalMessage());
+        byte[] content = requireIntact(name, JSON);
+        var head = parse(name, content, ManifestChain.Head.class);
+        if (name.startsWith(CHECKPOINTS)) {
+            ManifestChain.requireFormat(files, name, head);
         }
+        if (head.parts() == null) {
+            return parse(name, content, type);
+        }
+        var whole = new ByteArrayOutputStream();
+        Set<String> seen = new TreeSet<>();
+        for (String part : head.parts()) {
+            if (part == null || !seen.add(part)) {
+                throw damaged(name, "it lacks or repeats a part");
+            }
+            whole.write(requireIntact(part, PART));
+        }
+        return parse(name, whole.toByteArray(), type);
     }
 
     /** Stores a value as a JSON file that is deleted with a checkpoint, and returns its name. */
@@ -251,6 +243,11 @@ public final class LogBackup {
 
     /** Reads an image in key order, including deletions. Throws like {@link #content}. */
     public RowCursor rows(StoreImage image) throws IOException {
+        List<BackupFile> all = image.files();
+        if (image.runs().size() > RUNS_MAX
+                || all.stream().map(BackupFile::blake3).distinct().count() < all.size()) {
+            throw damaged(image.store(), "its image has too many runs, or repeats a file");
+        }
         return new RowMerge(image.runs().stream().map(run -> rows(run.files())).toList());
     }
 
@@ -341,11 +338,7 @@ public final class LogBackup {
     }
 
     private String store(String directory, long number, Object value) throws IOException {
-        var out = new ByteArrayOutputStream();
-        try (var text = new GZIPOutputStream(out)) {
-            Json.MAPPER.writeValue(text, value);
-        }
-        byte[] content = out.toByteArray();
+        byte[] content = CompressedJson.encode(value);
         if (content.length <= PART_BYTES_MAX) {
             String name = name(directory, number, content, JSON);
             create(name, content);
@@ -361,8 +354,8 @@ public final class LogBackup {
     }
 
     private <T> T parse(String name, byte[] content, Class<T> type) {
-        try (var text = new GZIPInputStream(new ByteArrayInputStream(content))) {
-            return Optional.ofNullable(Json.STORED.readValue(text, type))
+        try {
+            return Optional.ofNullable(CompressedJson.decode(content, type))
                     .orElseThrow(() -> damaged(name, "it is empty"));
         } catch (IOException e) { // The content is in memory, so this is not an outage.
             throw damaged(name, String.valueOf(e.getMessage()));

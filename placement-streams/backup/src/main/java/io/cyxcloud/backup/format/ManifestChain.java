@@ -1,7 +1,6 @@
 package io.cyxcloud.backup.format;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
@@ -27,12 +27,18 @@ public final class ManifestChain {
 
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
+    /** Five times the offsets of the largest cluster. */
+    private static final int MANIFEST_BYTES_MAX = 4 << 20;
+
     /**
      * A manifest and its digest.
      *
      * @param digest the BLAKE3 of the manifest file, in hex
      */
     public record Link(StepManifest manifest, String digest) {}
+
+    /** The fields that every format keeps. A JSON tree would take 30 times the text's size. */
+    record Head(@Nullable Integer format, @Nullable List<String> parts) {}
 
     private final BackupStore archive;
 
@@ -68,16 +74,12 @@ public final class ManifestChain {
         byte[] content =
                 archive.find(name)
                         .orElseThrow(() -> new OperatorException(name + " is missing: " + archive));
+        if (content.length > MANIFEST_BYTES_MAX) {
+            throw new OperatorException(name + " is damaged: it is too large");
+        }
         try {
-            JsonNode json = Json.MAPPER.readTree(content);
-            if (!json.path("format").isInt()) {
-                throw new OperatorException(name + " is damaged: it has no format version");
-            }
-            if (!json.path("format").isInt()) {
-                throw new OperatorException(name + " is damaged: it has no format");
-            }
-            requireFormat(archive, json.path("format").asInt());
-            StepManifest manifest = Json.STORED.treeToValue(json, StepManifest.class);
+            requireFormat(archive, name, Json.STORED.readValue(content, Head.class));
+            StepManifest manifest = Json.STORED.readValue(content, StepManifest.class);
             if (manifest.number() != number) {
                 throw new OperatorException(
                         name + " is damaged: it describes step " + manifest.number());
@@ -127,9 +129,16 @@ public final class ManifestChain {
         return new Link(manifest, digest(content));
     }
 
-    /** Callers take an {@link OperatorException} for damage, and would skip or replace the file. */
-    static void requireFormat(BackupStore archive, int format) throws IOException {
-        Optional<String> problem = DataFormat.LOG.problem(format);
+    /**
+     * Callers take an {@link OperatorException} for damage, and would skip or replace the file. The
+     * number itself is intact, because the disks' backup and an export authenticate every file.
+     */
+    static void requireFormat(BackupStore archive, String name, @Nullable Head head)
+            throws IOException {
+        if (head == null || head.format() == null) {
+            throw new OperatorException(name + " is damaged: it has no format version");
+        }
+        Optional<String> problem = DataFormat.LOG.problem(head.format());
         if (problem.isPresent()) {
             throw new UnsupportedFormatException(archive + " " + problem.get());
         }

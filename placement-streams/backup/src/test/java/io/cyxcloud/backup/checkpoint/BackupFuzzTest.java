@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -22,6 +23,7 @@ import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.ArchivedRecords;
 import io.cyxcloud.events.log.LogArchive;
+import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.events.object.ObjectCommand;
@@ -31,12 +33,15 @@ import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.testkit.FuzzTarget;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +51,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 import org.apache.avro.file.CodecFactory;
+import org.apache.avro.file.DataFileStream;
 import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,7 +162,7 @@ class BackupFuzzTest {
                         container(LoggedRecord.class, record),
                         container(StateRow.class, row));
         return new FuzzTarget(
-                80, // a block of the maximum size, and its copy
+                16,
                 seeds,
                 List.of(UnreadableRecordException.class),
                 input -> {
@@ -256,12 +263,12 @@ class BackupFuzzTest {
     @Test
     void noLengthIsTrusted() throws IOException {
         for (FuzzTarget target : List.of(containers(), exports())) {
-            var strict = new FuzzTarget(16, target.seeds(), target.errors(), target.parser());
+
             for (byte[] seed : target.seeds()) {
                 for (int at = 0; at + 4 <= seed.length; at++) {
                     // 20 MiB as an Avro number
                     var _ =
-                            strict.accepts(
+                            target.accepts(
                                     ByteBuffer.wrap(seed.clone()).putInt(at, 0x80808014).array());
                 }
             }
@@ -272,7 +279,7 @@ class BackupFuzzTest {
     void aDirectoryServesOnlyItsOwnFilesOfPossibleSizes(@TempDir Path directory)
             throws IOException {
         try (var sparse = new RandomAccessFile(directory.resolve("large").toFile(), "rw")) {
-            sparse.setLength(129 << 20);
+            sparse.setLength(BackupStore.EXPORTED_BYTES_MAX + 1);
         }
         for (String name : List.of("large", "../a", "/a", "\0")) {
             assertThatThrownBy(() -> new DirectoryBackupStore(directory).find(name))
@@ -291,5 +298,87 @@ class BackupFuzzTest {
         byte[] file = target.seeds().getLast();
         // Each is a count, a length and the seed's marker, all zero.
         assertThat(target.accepts(Arrays.copyOf(file, file.length + 2 * 18))).isFalse();
+    }
+
+    @Test
+    void aSmallFileCannotExpandButAWritersFileIsAlwaysReadable() throws IOException {
+        var headers = Collections.nCopies(20_000, new LoggedHeader("", null));
+        for (var record :
+                List.of(
+                        new LoggedRecord(
+                                "t", 0, 0, 0, Bytes.copyOf(new byte[12 << 20]), null, List.of()),
+                        new LoggedRecord("t", 0, 0, 0, null, null, headers))) {
+            assertThat(
+                            containers()
+                                    .accepts(
+                                            container(
+                                                    LoggedRecord.class,
+                                                    LogBackup.RECORDS.encode(record))))
+                    .isFalse();
+            try (var file = new ContainerFile<>(LogBackup.RECORDS)) {
+                file.add(record);
+                byte[] padded = file.finish();
+                assertThat(new LogArchive.Segment(0, 1, Bytes.copyOf(padded)).records())
+                        .containsExactly(record);
+                try (var avro =
+                        new DataFileStream<>(
+                                new ByteArrayInputStream(padded), new GenericDatumReader<>())) {
+                    assertThat(avro.next()).isNotNull();
+                }
+            }
+        }
+    }
+
+    @Test
+    void theSameHoldsForJson() throws IOException {
+        var backup = new LogBackup(new MemoryFiles(), LOG);
+        var value = Map.of("a", Collections.nCopies(1 << 18, Map.of()));
+        String bomb =
+                store(backup, "data/", gzip(Json.MAPPER.writeValueAsBytes(value)), ".json.gz");
+        assertThatThrownBy(() -> backup.document(bomb, Object.class))
+                .hasMessageContaining("expands too much");
+        assertThat(backup.document(backup.addDocument(1, value), Object.class)).isEqualTo(value);
+        assertThat(manifests().accepts(Json.text(value))).as("as a step").isFalse();
+    }
+
+    @Test
+    void anImageCannotMultiplyItsFiles() throws IOException {
+        var backup = new LogBackup(new MemoryFiles(), LOG);
+        List<StoreImage.Run> many = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            many.add(new StoreImage.Run(0, List.of(RunWriter.store(backup, 1, List.of(), false))));
+        }
+        for (var runs : List.of(many, Collections.nCopies(2, many.getFirst()))) {
+            var image = new StoreImage("s", 0, 0, runs, List.of(), StoreImage.Sample.EMPTY);
+            assertThatThrownBy(() -> backup.rows(image)).hasMessageContaining("is damaged");
+        }
+    }
+
+    @Test
+    void noFlippedBitOfAnExportPassesForANewerFormat(@TempDir Path directory) throws IOException {
+        MemoryFiles files = new MemoryFiles();
+        var backup =
+                new LogBackup(
+                        new EncryptedBackupStore(
+                                files, FileKeyProvider.open(directory.resolve("key"))),
+                        LOG);
+        for (int step = 1; step <= 2; step++) {
+            var _ = new SampleExport(backup.files().under("steps/")).add(step, true, List.of());
+        }
+        String name = "logs/" + LOG + "/steps/0000000002.json";
+        byte[] intact = files.find(name).orElseThrow();
+        for (int at = 0; at < intact.length; at++) {
+            byte[] flipped = intact.clone();
+            flipped[at] ^= 2;
+            files.contents.put(name, flipped);
+            assertThat(RestorePlanner.plan(backup, _ -> {}).loss()).contains("is damaged");
+        }
+
+        intact[12]++; // the schema id of the key
+        CRC32C crc = new CRC32C();
+        crc.update(intact, 4, intact.length - 4);
+        files.contents.put(name, ByteBuffer.wrap(intact).putInt((int) crc.getValue()).array());
+        assertThatThrownBy(() -> RestorePlanner.plan(backup, _ -> {}))
+                .isInstanceOf(UnsupportedFormatException.class);
     }
 }
