@@ -97,13 +97,15 @@ public final class ServerCommand implements Callable<Integer> {
             paramLabel = "TOKEN",
             description =
                     "Join the cluster that printed this token with 'cyxcloud join-token'. @FILE"
-                            + " waits for a file with the token. Later starts ignore it.")
+                            + " waits for a file with the token. 'peers' asks each --peer, with"
+                            + " machine.joinSecretFile. Later starts ignore it.")
     private @Nullable String join;
 
     @Option(
             names = "--peer",
             paramLabel = "HOST[:PORT]",
-            description = "Another machine's new address, if all addresses have changed.")
+            description =
+                    "Where to find other machines: for --join peers, or if all addresses have changed.")
     private List<String> peers = new ArrayList<>();
 
     @Option(

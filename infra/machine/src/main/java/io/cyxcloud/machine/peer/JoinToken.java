@@ -34,10 +34,10 @@ import java.util.zip.CRC32C;
 record JoinToken(
         UUID cluster, String fingerprint, String secret, List<InetSocketAddress> addresses) {
     static final int ADDRESSES_MAX = 4;
+    static final int SECRET_BYTES = 16;
 
     private static final String PREFIX = "cyx1-";
     private static final int FINGERPRINT_BYTES = 32;
-    private static final int SECRET_BYTES = 16;
     private static final int SIZE_BYTES_MAX = 256;
     private static final HexFormat HEX = HexFormat.of();
 

@@ -10,12 +10,14 @@ import io.cyxcloud.machine.peer.PeerCall.Gossip;
 import io.cyxcloud.machine.peer.PeerCall.JoinRequest;
 import io.cyxcloud.machine.peer.PeerClient.Target;
 import io.cyxcloud.machine.peer.core.SharedState.Applicant;
+import io.cyxcloud.runtime.config.MachineConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ServerLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -44,15 +46,19 @@ public final class Joiner {
      */
     public record Joined(Roster roster, SharedFiles files) {}
 
+    /** Throws {@link IOException} while there is no token yet. */
+    private interface TokenSource {
+        JoinToken get() throws IOException;
+    }
+
     private Joiner() {}
 
     /**
      * Asks the cluster for a machine number and the shared files. Waits up to ten minutes for the
      * token's file and for the cluster. Writes nothing to the disks.
      *
-     * @param argument a token, or {@code @FILE}
+     * @param argument a token, {@code @FILE}, or {@code peers} to use the join secret
      * @param machineId durable, so that the cluster recognizes a join that is repeated
-     * @param address this machine's IP address; empty to detect it
      * @throws OperatorException if the token is rejected or the wait ends
      */
     public static Joined join(
@@ -60,11 +66,16 @@ public final class Joiner {
             UUID machineId,
             PortBlock ports,
             int s3Port,
-            String address,
+            MachineConfig config,
             RunDirectory run,
             DiskSet disks,
             ClusterSecret secret)
             throws IOException {
+        TokenSource tokens =
+                argument.equals("peers")
+                        ? fromPeers(config, machineId, ports)
+                        : () -> read(argument);
+        String address = config.address();
         Function<InetSocketAddress, Applicant> applicant =
                 sponsor ->
                         new Applicant(
@@ -77,7 +88,7 @@ public final class Joiner {
         Map<UUID, StoredKeys> derived = new HashMap<>();
         Function<UUID, StoredKeys> stored =
                 id -> derived.computeIfAbsent(id, _ -> new StoredKeys(secret, id));
-        Gossip cluster = awaitAdmission(argument, applicant, stored);
+        Gossip cluster = awaitAdmission(tokens, applicant, stored);
         return new Joined(
                 cluster.roster(),
                 SharedFiles.received(
@@ -104,8 +115,24 @@ public final class Joiner {
         }
     }
 
+    private static TokenSource fromPeers(MachineConfig config, UUID machineId, PortBlock ports) {
+        List<URI> seeds = config.peers().stream().map(PeerLinks::parse).toList();
+        JoinSecret secret =
+                JoinSecret.read(config.joinSecretFile())
+                        .filter(_ -> !seeds.isEmpty())
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        "--join peers needs --peer and machine.joinSecretFile"));
+        return () ->
+                secret.tokenFor(
+                        machineId,
+                        seeds.stream()
+                                .flatMap(seed -> PeerLinks.resolve(seed, ports.peer()))
+                                .toList());
+    }
+
     private static Gossip awaitAdmission(
-            String argument,
+            TokenSource tokens,
             Function<InetSocketAddress, Applicant> applicant,
             Function<UUID, StoredKeys> stored)
             throws IOException {
@@ -113,7 +140,7 @@ public final class Joiner {
         String reported = "";
         while (true) {
             try {
-                JoinToken token = read(argument);
+                JoinToken token = tokens.get();
                 return apply(token, stored.apply(token.cluster()).secretId(), applicant);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());

@@ -11,6 +11,7 @@ import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.machine.peer.core.SharedState.Applicant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,9 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
     /** Has the token's secret, and the id of the applicant's cluster secret or an empty text. */
     record JoinRequest(String secret, String secretId, Applicant applicant, RulesRange supported) {}
 
+    /** Names a cluster and its CA, with a signature by the {@link JoinSecret}. */
+    record Introduction(UUID cluster, String fingerprint, String signature) {}
+
     /** See {@link SharedState#edit}. With {@code everywhere}, a majority is not enough. */
     record FileEdit(Map<String, String> before, Map<String, String> after, boolean everywhere) {}
 
@@ -53,6 +57,10 @@ record PeerCall<Q, R>(String name, Caller caller, Class<Q> request, Class<R> res
 
     /** Concerns a disk of the machine that receives it. */
     record DiskChange(int disk, DiskState state) {}
+
+    /** Takes a random challenge. */
+    static final PeerCall<UUID, Introduction> INTRODUCE =
+            new PeerCall<>("introduce", Caller.ANYONE, UUID.class, Introduction.class);
 
     static final PeerCall<JoinRequest, Gossip> JOIN =
             new PeerCall<>("join", Caller.ANYONE, JoinRequest.class, Gossip.class);

@@ -6,9 +6,11 @@ import io.cyxcloud.machine.peer.PeerCall.Gossip;
 import io.cyxcloud.machine.peer.PeerClient.Target;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,14 +75,24 @@ final class PeerLinks implements AutoCloseable {
 
     /** Returns the places at which a machine may be: its last address, then the seeds. */
     Stream<Target> targets(MachineEntry machine) {
-        return Stream.concat(
-                Stream.of(Target.of(machine)), seeds.stream().map(seed -> at(seed, machine)));
+        return Stream.concat(Stream.of(Target.of(machine)), atSeeds(machine));
     }
 
-    private static Target at(URI seed, MachineEntry machine) {
-        int port = seed.getPort() < 0 ? machine.ports().peer() : seed.getPort();
-        return new Target(
-                new InetSocketAddress(seed.getHost(), port), found -> found == machine.number());
+    private Stream<Target> atSeeds(MachineEntry machine) {
+        return seeds.stream()
+                .flatMap(seed -> resolve(seed, machine.ports().peer()))
+                .map(address -> new Target(address, found -> found == machine.number()));
+    }
+
+    /** Returns all addresses that a seed has now, which may be none. Blocks. */
+    static Stream<InetSocketAddress> resolve(URI seed, int defaultPort) {
+        int port = seed.getPort() < 0 ? defaultPort : seed.getPort();
+        try {
+            return Stream.of(InetAddress.getAllByName(seed.getHost()))
+                    .map(address -> new InetSocketAddress(address, port));
+        } catch (UnknownHostException e) {
+            return Stream.empty();
+        }
     }
 
     private Link start(int number) {
@@ -89,7 +101,7 @@ final class PeerLinks implements AutoCloseable {
         return link;
     }
 
-    private static URI parse(String seed) {
+    static URI parse(String seed) {
         try {
             URI uri = new URI("//" + seed).parseServerAuthority();
             if (uri.getHost() == null || !uri.getPath().isEmpty() || uri.getPort() > 65_535) {
@@ -158,9 +170,9 @@ final class PeerLinks implements AutoCloseable {
             try {
                 return local.exchange(Target.of(machine));
             } catch (IOException e) {
-                for (URI seed : seeds) {
+                for (Target target : atSeeds(machine).toList()) {
                     try {
-                        return local.exchange(at(seed, machine));
+                        return local.exchange(target);
                     } catch (IOException next) {
                         e.addSuppressed(next);
                     }

@@ -23,6 +23,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,16 +38,24 @@ final class PeerRoutes {
     private final LocalPeer local;
     private final Agreement agreement;
     private final Clock clock;
+    private final Optional<JoinSecret> joinSecret;
 
-    PeerRoutes(RosterStore roster, LocalPeer local, Agreement agreement, Clock clock) {
+    PeerRoutes(
+            RosterStore roster,
+            LocalPeer local,
+            Agreement agreement,
+            Clock clock,
+            Optional<JoinSecret> joinSecret) {
         this.roster = roster;
         this.local = local;
         this.agreement = agreement;
         this.clock = clock;
+        this.joinSecret = joinSecret;
     }
 
     List<Route<?, ?>> all(Departures departures) {
         return List.of(
+                new Route<>(PeerCall.INTRODUCE, this::introduce),
                 new Route<>(PeerCall.JOIN, this::join),
                 new Route<>(PeerCall.ROSTER, _ -> roster.current()),
                 new Route<>(PeerCall.INVITE, this::invite),
@@ -81,16 +91,7 @@ final class PeerRoutes {
         }
         String secret = JoinToken.newSecret();
         Invitation invitation = new Invitation(JoinToken.digest(secret), clock.millis() + validMs);
-        SharedState state =
-                agreement.change(
-                        now -> {
-                            if (SharedAuthority.INTERNAL.isRotating(now)) {
-                                throw new OperatorException(
-                                        "no machine can join while the CA is being rotated; finish with 'cyxcloud pki rotate'");
-                            }
-                            return now.invite(invitation, clock.millis());
-                        },
-                        false);
+        SharedState state = agreement.change(now -> withInvitation(now, invitation), false);
         List<InetSocketAddress> addresses =
                 roster.current().members().stream()
                         .sorted(Comparator.comparing(one -> one.number() != local.number()))
@@ -99,6 +100,23 @@ final class PeerRoutes {
                         .toList();
         return new JoinToken(roster.current().cluster(), fingerprint(state), secret, addresses)
                 .text();
+    }
+
+    private SharedState withInvitation(SharedState state, Invitation invitation) {
+        if (SharedAuthority.INTERNAL.isRotating(state)) {
+            throw new OperatorException(
+                    "no machine can join while the CA is being rotated; finish with 'cyxcloud pki rotate'");
+        }
+        return state.invite(invitation, clock.millis());
+    }
+
+    private PeerCall.Introduction introduce(UUID challenge) throws IOException {
+        return joinSecret
+                .orElseThrow(() -> new OperatorException("machine.joinSecretFile is not set there"))
+                .introduce(
+                        challenge,
+                        roster.current().cluster(),
+                        fingerprint(local.ledger().committed().state()));
     }
 
     private Gossip join(JoinRequest request) throws IOException, InterruptedException {
@@ -110,15 +128,30 @@ final class PeerRoutes {
                 .ifPresent(reason -> {
                     throw new OperatorException(reason);
                 });
+        UUID cluster = roster.current().cluster();
+        boolean isUnattended =
+                joinSecret
+                        .filter(own -> own.admits(request.secret(), cluster, applicant.id()))
+                        .isPresent();
         UnaryOperator<SharedState> admit =
-                state -> state.admit(digest, applicant, roster.current(), clock.millis());
+                state -> {
+                    boolean invites =
+                            isUnattended
+                                    && state.admissions().stream()
+                                            .noneMatch(one -> one.digest().equals(digest));
+                    return (invites
+                                    ? withInvitation(state, new Invitation(digest, Long.MAX_VALUE))
+                                    : state)
+                            .admit(digest, applicant, roster.current(), clock.millis());
+                };
         // A caller without a valid secret must not cause a vote. A repeated join needs none, and
         // could not get a majority without the joining machine itself.
         SharedState known = local.ledger().committed().state();
         boolean isNew = !admit.apply(known).equals(known);
         requireSameSecret(request.secretId());
         if (isNew) {
-            var _ = agreement.change(admit, false);
+            // An absent member may be this applicant without its disks. An operator must decide.
+            var _ = agreement.change(admit, isUnattended);
             LOG.info("admitted a machine at {}", applicant.address());
         }
         return local.gossip();

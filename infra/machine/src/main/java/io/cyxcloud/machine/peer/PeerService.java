@@ -75,7 +75,14 @@ public final class PeerService implements AutoCloseable {
                         : new InetSocketAddress(OwnAddress.parse(config.address()), port);
         this.probes = new PeerProbes(roster, new PeerClient(sockets));
         List<PeerServer.Route<?, ?>> routes =
-                new ArrayList<>(new PeerRoutes(roster, local, agreement, clock).all(departures));
+                new ArrayList<>(
+                        new PeerRoutes(
+                                        roster,
+                                        local,
+                                        agreement,
+                                        clock,
+                                        JoinSecret.read(config.joinSecretFile()))
+                                .all(departures));
         routes.addAll(new PeerReplicas(local).routes());
         routes.add(new PeerServer.Route<>(PeerCall.PROBE, probes::respond));
         routes.add(new PeerServer.Route<>(PeerCall.LISTENS, probes::listens));

@@ -13,6 +13,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -43,22 +44,27 @@ final class PeerSockets {
     }
 
     private final @Nullable TlsFiles files;
-    private final String fingerprint;
+    private final Predicate<String> isPinned;
     private @Nullable TlsSnapshot loaded;
 
-    private PeerSockets(@Nullable TlsFiles files, String fingerprint) {
+    private PeerSockets(@Nullable TlsFiles files, Predicate<String> isPinned) {
         this.files = files;
-        this.fingerprint = fingerprint;
+        this.isPinned = isPinned;
     }
 
     /** Uses a certificate. Its files are read at the first connection and after each change. */
     static PeerSockets of(TlsFiles files) {
-        return new PeerSockets(files, "");
+        return new PeerSockets(files, _ -> false);
     }
 
     /** Connects without a certificate, to servers whose CA has this SHA-256. */
     static PeerSockets pinned(String fingerprint) {
-        return new PeerSockets(null, fingerprint);
+        return new PeerSockets(null, fingerprint::equals);
+    }
+
+    /** Connects to a server of any cluster. Send it no secret, and authenticate its response. */
+    static PeerSockets unverified() {
+        return new PeerSockets(null, _ -> true);
     }
 
     static PeerIdentity identityOf(int machine) {
@@ -104,7 +110,7 @@ final class PeerSockets {
             SSLContext context = SSLContext.getInstance(VERSION);
             context.init(
                     own == null ? new KeyManager[0] : new KeyManager[] {new OwnKey(own)},
-                    new TrustManager[] {new Trust(own, fingerprint)},
+                    new TrustManager[] {new Trust(own, isPinned)},
                     null);
             SSLSocket tls =
                     (SSLSocket)
@@ -138,7 +144,7 @@ final class PeerSockets {
     }
 
     /** The CA signs every certificate directly, so a chain needs no path building. */
-    private record Trust(@Nullable TlsSnapshot own, String fingerprint)
+    private record Trust(@Nullable TlsSnapshot own, Predicate<String> isPinned)
             implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type)
@@ -152,7 +158,7 @@ final class PeerSockets {
             X509Certificate authority = chain[chain.length - 1];
             if (own != null
                     ? own.isForeign(chain[0])
-                    : !JoinToken.fingerprint(authority).equals(fingerprint)
+                    : !isPinned.test(JoinToken.fingerprint(authority))
                             || !TlsSnapshot.isIssuedBy(chain[0], authority)) {
                 throw new ForeignClusterException();
             }

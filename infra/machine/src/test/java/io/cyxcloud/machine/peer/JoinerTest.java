@@ -7,6 +7,7 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.peer.core.Ledger;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -72,6 +73,52 @@ class JoinerTest {
         Joiner.requireSameCluster("@" + directory.resolve("absent"), UUID.randomUUID());
         assertThatThrownBy(() -> Joiner.requireSameCluster(token, UUID.randomUUID()))
                 .hasMessageContaining("left untouched");
+    }
+
+    @Test
+    void machinesWithTheJoinSecretJoinAtOnceButNotWhileAMemberIsAbsent() throws Exception {
+        TestMachine first = withJoinSecret("a").found();
+        TestMachine second = withJoinSecret("a", TestMachine.newAddress(), first.address);
+        TestMachine third = withJoinSecret("a", first.address);
+        second.crashWhileJoining("peers");
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<TestMachine> waiting = threads.submit(() -> third.join("peers"));
+            assertThat(second.join("peers").store().self().number()).isEqualTo(2);
+            assertThat(waiting.get().keys()).isEqualTo(first.keys());
+        }
+        assertThat(first.files().ledger().committed().state().invitations()).isEmpty();
+
+        third.close();
+        UUID id = UUID.randomUUID();
+        assertThatThrownBy(() -> apply(derive(first, first, id), first, id))
+                .hasMessageContaining("no response from m3");
+        first.admin().setState(first.store().self(), 3, MachineState.REMOVED);
+        assertThat(apply(derive(first, first, id), first, id).roster().members())
+                .extracting(MachineEntry::number)
+                .containsExactly(1, 2, 4);
+    }
+
+    @Test
+    void bothSidesNeedTheSameJoinSecret() throws Exception {
+        TestMachine first = withJoinSecret("a").found();
+        UUID id = UUID.randomUUID();
+        JoinToken token = derive(first, first, id);
+        Ledger before = first.files().ledger();
+        assertThatThrownBy(() -> derive(withJoinSecret("b"), first, id))
+                .hasMessageContaining("different join secret");
+        assertThatThrownBy(() -> apply(token, first, UUID.randomUUID()))
+                .hasMessageContaining("unknown");
+        assertThatThrownBy(() -> withJoinSecret("a").join("peers"))
+                .hasMessageContaining("needs --peer");
+        assertThatThrownBy(() -> withJoinSecret("", first.address).join("peers"))
+                .hasMessageContaining("32 to");
+
+        first.joinSecretFile = "";
+        first.restart();
+        assertThatThrownBy(() -> derive(withJoinSecret("a"), first, id))
+                .hasMessageContaining("is not set");
+        assertThatThrownBy(() -> apply(token, first, id)).hasMessageContaining("unknown");
+        assertThat(first.files().ledger()).isEqualTo(before);
     }
 
     @Test
@@ -209,6 +256,33 @@ class JoinerTest {
     private TestMachine machine() {
         machines.add(new TestMachine(directory.resolve("machine" + machines.size())));
         return machines.getLast();
+    }
+
+    private TestMachine withJoinSecret(String letter, String... peers) throws IOException {
+        TestMachine machine = machine();
+        machine.joinSecretFile =
+                Files.writeString(directory.resolve("secret" + letter), letter.repeat(32))
+                        .toString();
+        machine.peers = List.of(peers);
+        return machine;
+    }
+
+    private static JoinToken derive(TestMachine holder, TestMachine sponsor, UUID id)
+            throws IOException {
+        return JoinSecret.read(holder.joinSecretFile)
+                .orElseThrow()
+                .tokenFor(id, List.of(sponsor.target().address()));
+    }
+
+    private static PeerCall.Gossip apply(JoinToken token, TestMachine sponsor, UUID id)
+            throws IOException {
+        var applicant =
+                new SharedState.Applicant(id, TestMachine.newAddress(), TestMachine.PORTS, 1);
+        return call(
+                anonymous(token.text()),
+                sponsor,
+                PeerCall.JOIN,
+                new PeerCall.JoinRequest(token.secret(), "", applicant, RulesRange.SUPPORTED));
     }
 
     private static String through(TestMachine sponsor, String text) {

@@ -43,6 +43,7 @@ final class TestMachine implements AutoCloseable, Departures {
     String address = newAddress();
 
     List<String> peers = List.of();
+    String joinSecretFile = "";
     Clock clock = Clock.systemUTC();
     ClusterSecret secret = ClusterSecret.NONE;
 
@@ -74,7 +75,7 @@ final class TestMachine implements AutoCloseable, Departures {
     TestMachine join(String token) throws IOException {
         UUID id = reserve();
         Joiner.Joined joined =
-                Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
+                Joiner.join(token, id, PORTS, S3_PORT, config(), run(), disks(), secret);
         files = joined.files();
         return activate(joined.roster(), id);
     }
@@ -82,7 +83,7 @@ final class TestMachine implements AutoCloseable, Departures {
     /** Is admitted, and stops before it has formatted a disk. */
     void crashWhileJoining(String token) throws IOException {
         UUID id = reserve();
-        var _ = Joiner.join(token, id, PORTS, S3_PORT, address, run(), disks(), secret);
+        var _ = Joiner.join(token, id, PORTS, S3_PORT, config(), run(), disks(), secret);
         close();
     }
 
@@ -113,17 +114,20 @@ final class TestMachine implements AutoCloseable, Departures {
                 new MachineIdentity(known.cluster(), known.machine(id).orElseThrow().number(), id);
         roster = RosterStore.open(disks(), run(), identity, known);
         disks().activate(store(), files()::copyTo);
-        MachineConfig config =
-                new ConfigLoader()
-                        .set("machine.address", address, "test")
-                        .set("machine.peers", String.join(",", peers), "test")
-                        .load()
-                        .machine();
-        service = PeerService.start(config, store(), files(), this, fatal::complete, clock);
+        service = PeerService.start(config(), store(), files(), this, fatal::complete, clock);
         run().announce(
                         ServerInfo.ofThisProcess(
                                 identity, address, "", "", "", "", "", "", List.of()));
         return this;
+    }
+
+    private MachineConfig config() {
+        return new ConfigLoader()
+                .set("machine.address", address, "test")
+                .set("machine.peers", String.join(",", peers), "test")
+                .set("machine.joinSecretFile", joinSecretFile, "test")
+                .load()
+                .machine();
     }
 
     Path disk(int number) {

@@ -37,6 +37,10 @@ public record MachineConfig(
                 @Default("")
                 String init,
         @Doc(
+                        "file with a secret of at least 32 characters, whose holders may join with --join peers and so receive the cluster's keys; empty: only tokens admit a server")
+                @Default("")
+                String joinSecretFile,
+        @Doc(
                         "comma-separated HOST or HOST:PORT at which to look for machines that are not at their last known address")
                 @Default("")
                 @Internal

@@ -176,7 +176,14 @@ record MachineFiles(
         } else {
             Joiner.Joined joined =
                     Joiner.join(
-                            options.joinToken(), id, ports, s3Port, address, run, disks, secret);
+                            options.joinToken(),
+                            id,
+                            ports,
+                            s3Port,
+                            config.machine(),
+                            run,
+                            disks,
+                            secret);
             shared = joined.files();
             roster = joined.roster();
         }

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  *
  * @param directories the disks for shards
  * @param metadataDirectories the disks that are preferred for the log and state, and hold no shards
- * @param joinToken a token, {@code @FILE}, or empty
+ * @param joinToken a token, {@code @FILE}, {@code peers}, or empty
  * @param resume the machines and disks to declare lost, separated by commas, or empty
  * @param acceptsLoss whether to resume even if they may have acknowledged writes alone
  * @param environment the process's environment variables
