@@ -16,6 +16,7 @@ ENVIRONMENTS = {
     "analysts": "python-confluent-kafka=2.13 fastavro httpx attrs cachetools authlib",
     "minio-py": "minio=7.2.20",
     "actionlint": "actionlint=1.7",
+    "kubernetes": "kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4.2 etcd=3.4",
 }
 CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
 ROOT = os.path.abspath(os.environ.get("CYX_CONDA") or os.path.join(CACHE, "cyxcloud", "clients"))

@@ -1,69 +1,83 @@
-# Defaults. Override them with `helm install --set` or a values file. Any setting listed by
-# `cyxcloud config` can be passed to all processes through `environment`.
+# The guide is docs/operations/kubernetes.md. In the names of Secrets, templates are expanded.
+
+# The number of servers: 1, or 3 and more.
+replicas: 1
+
+# No image is published. Build one, and push it to your registry or load it on the nodes.
 image:
+  registry: "" # default: global.imageRegistry
   repository: cyxcloud
-  tag: "" # the chart's appVersion
+  tag: "" # default: the chart's appVersion
   pullPolicy: IfNotPresent
+imagePullSecrets: [] # names, in addition to global.imagePullSecrets
 
-# Whether `helm install` begins a new cluster. Without it, empty brokers are taken for brokers that
-# lost their data, and the cluster waits for `cyxcloud recover`.
-newCluster: false
+fullnameOverride: "" # default: RELEASE-cyxcloud. The volumes are found by this name, so never change it.
 
-environment: {} # CYXCLOUD_INGEST_BYTES_IN_FLIGHT_MAX: 1GiB, for all processes
-storageClassName: "" # the cluster's default
-clusterDomain: cluster.local
+# A Secret with the keys cluster-secret, join-secret, root-access-key and root-secret-key.
+# Default: a generated one. `helm template` and Argo CD need your own.
+existingSecret: ""
 
-# Whether processes of a role may share a machine (ScheduleAnyway) or not (DoNotSchedule).
-spread: ScheduleAnyway
+# The volumes of each server. A class defaults to global.storageClass, then to the cluster's; "-" is none.
+storage:
+  disks: 1
+  size: 20Gi
+  storageClass: ""
+# A further volume, on an SSD, for the log and the state stores.
+metadataStorage:
+  enabled: false
+  size: 10Gi
+  storageClass: ""
 
-kafka:
-  bootstrapServers: "" # external Kafka cluster; use with broker.replicas: 0, and CYXCLOUD_KAFKA_PROPERTIES in environment
+# The text of a setup file with buckets, users and policies, as from `--set-file setup=setup.yaml`.
+setup: ""
+# Settings as in a configuration file, such as {gateway: {region: eu-west-1}}.
+config: {}
+# Variables in Kubernetes' form, for example with the secrets that the setup names.
+env: []
+# Options of `cyxcloud server` for the next start of single pods, such as {cyxcloud-0: "--resume=m2"}.
+podOptions: {}
 
-broker:
-  replicas: 3
-  storage: 50Gi
-  resources: {requests: {cpu: 500m, memory: 1Gi}, limits: {memory: 1Gi}}
+tls:
+  existingSecret: "" # with tls.crt and tls.key; the pods then serve S3 and the console over HTTPS
+oidc:
+  existingSecret: "" # with client-secret, for the provider in config.console.oidcIssuer
 
-metadata:
-  replicas: 3
-  storage: 20Gi
-  resources: {requests: {cpu: 500m, memory: 1536Mi}, limits: {memory: 1536Mi}}
+service: # for S3
+  type: ClusterIP
+  annotations: {}
 
-disk:
-  # A chunk's shards are spread across these datacenters. Setting a zone pins the datacenter's disks
-  # to that zone. Each disk uses its machine as its rack.
-  datacenters:
-    - {name: dc1, replicas: 4, zone: ""}
-    - {name: dc2, replicas: 4, zone: ""}
-    - {name: dc3, replicas: 3, zone: ""}
-    - {name: dc4, replicas: 3, zone: ""}
-  storage: 1Ti
-  resources: {requests: {cpu: 250m, memory: 768Mi}, limits: {memory: 768Mi}}
+# A host name creates the Ingress.
+ingress:
+  className: ""
+  s3: {host: "", tlsSecret: "", annotations: {}}
+  console: {host: "", tlsSecret: "", annotations: {}}
 
-repair:
-  replicas: 1
-  storage: 5Gi
-  resources: {requests: {cpu: 250m, memory: 1536Mi}, limits: {memory: 1536Mi}}
+serviceMonitor:
+  enabled: false
+  labels: {}
 
-gateway:
-  replicas: 2
-  resources: {requests: {cpu: 500m, memory: 1536Mi}, limits: {memory: 1536Mi}}
-  service: {type: ClusterIP, port: 9000, annotations: {}}
+# With several servers, lets Kubernetes evict only one at a time.
+podDisruptionBudget:
+  enabled: true
 
-worker:
-  replicas: 1
-  resources: {requests: {cpu: 100m, memory: 1536Mi}, limits: {memory: 1536Mi}}
+# A server derives its budget from the memory limit, which must be at least 1Gi.
+resources:
+  requests: {cpu: 500m}
+  limits: {memory: 2Gi}
 
-console:
-  replicas: 1
-  resources: {requests: {cpu: 100m, memory: 1536Mi}, limits: {memory: 1536Mi}}
-
-# Relays give access to external disks that cannot accept connections, for example behind NAT. Each
-# relay has its own address. Those disks and the gateways must use the same name for it (disk.relays).
-relay:
-  replicas: 0
-  resources: {requests: {cpu: 100m, memory: 768Mi}, limits: {memory: 768Mi}}
-  service: {type: LoadBalancer, port: 7201, annotations: {}}
-
-# Restricts internal ports to the cluster's processes. S3, relay and metrics ports stay open to all.
-networkPolicy: true
+# Each server counts as a machine that fails alone. Turn this off only for a trial.
+onePerNode: true
+affinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}

@@ -1,69 +1,70 @@
-{{- define "cyxcloud.selector" -}}
-app.kubernetes.io/name: cyxcloud
-app.kubernetes.io/instance: {{ .root.Release.Name }}
-app.kubernetes.io/component: {{ .role }}
+{{/* In a subchart, .Chart.Name is the alias. */}}
+{{- define "cyxcloud.name" -}}
+{{- $chart := .Chart.Name | lower | replace "_" "-" }}
+{{- $name := .Values.fullnameOverride | default (list .Release.Name $chart | uniq | join "-") }}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,50}[a-z0-9])?$" $name) }}
+{{- fail (printf "%s cannot name a StatefulSet: set fullnameOverride to at most 52 lower-case letters, digits and hyphens" $name) }}
+{{- end }}
+{{- $name }}
 {{- end }}
 
+{{/* Also in selectors and claim templates, which cannot change. So there is no version here. */}}
 {{- define "cyxcloud.labels" -}}
-{{ include "cyxcloud.selector" . }}
-app.kubernetes.io/managed-by: {{ .root.Release.Service }}
+{{- dict "app.kubernetes.io/name" "cyxcloud" "app.kubernetes.io/instance" .Release.Name
+  "cyxcloud/cluster" (include "cyxcloud.name" .) | toJson }}
 {{- end }}
 
-{{- define "cyxcloud.image" -}}
-{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{/* Takes the root context and the suffix of the name. */}}
+{{- define "cyxcloud.metadata" -}}
+{{- $ := first . -}}
+metadata:
+  name: {{ include "cyxcloud.name" $ }}{{ last . }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{ include "cyxcloud.labels" $ }}
 {{- end }}
 
-{{- define "cyxcloud.user" -}}
-runAsNonRoot: true
-runAsUser: 10001
-runAsGroup: 10001
-fsGroup: 10001
-fsGroupChangePolicy: OnRootMismatch
-seccompProfile: {type: RuntimeDefault}
+{{- define "cyxcloud.secret" -}}
+{{ tpl .Values.existingSecret . | default (include "cyxcloud.name" .) }}
 {{- end }}
 
-{{- define "cyxcloud.confined" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities: {drop: [ALL]}
+{{- define "cyxcloud.scheme" -}}
+http{{ if .Values.tls.existingSecret }}s{{ end }}
 {{- end }}
 
-{{/* A pod's fully qualified name. The pod can resolve it locally before it appears in DNS. */}}
-{{- define "cyxcloud.host" -}}
-{{- $root := first . -}}
-{{ last . }}.{{ $root.Release.Name }}-{{ index . 1 }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.clusterDomain }}
+{{- define "cyxcloud.url" -}}
+http{{ if .tlsSecret }}s{{ end }}://{{ .host }}
 {{- end }}
 
-{{/* Comma-separated host:port list of a role's pods. Broker ordinals start at 1. */}}
-{{- define "cyxcloud.hosts" -}}
-{{- $root := first . }}{{ $role := index . 1 }}{{ $port := last . }}
-{{- $from := eq $role "broker" | ternary 1 0 }}
-{{- $hosts := list }}
-{{- range untilStep $from (int (add $from (index $root.Values $role "replicas"))) 1 }}
-{{- $pod := printf "%s-%s-%d" $root.Release.Name $role . }}
-{{- $host := printf "%s:%d" (include "cyxcloud.host" (list $root $role $pod)) $port }}
-{{- $hosts = append $hosts (eq $port 9093 | ternary (printf "%d@%s" . $host) $host) }}
+{{/* The servers' configuration file. */}}
+{{- define "cyxcloud.config" -}}
+{{- $own := dict
+  "machine" (dict "address" "" "port" 17000 "joinSecretFile" "/run/secrets/cluster/join-secret")
+  "gateway" (dict "port" 9000 "tlsCertificate" "" "tlsKey" "")
+  "console" (dict "port" 9001)
+  "metrics" (dict "host" "0.0.0.0" "port" 9600) }}
+{{- if .Values.setup }}
+{{- $_ := set $own.machine "init" "/etc/cyxcloud/setup.yaml" }}
 {{- end }}
-{{- join "," $hosts }}
+{{- if .Values.tls.existingSecret }}
+{{- $_ := set $own.gateway "tlsCertificate" "/run/secrets/tls/tls.crt" }}
+{{- $_ := set $own.gateway "tlsKey" "/run/secrets/tls/tls.key" }}
 {{- end }}
-
-{{- define "cyxcloud.environment" -}}
-- name: CYXCLOUD_KAFKA_BOOTSTRAP_SERVERS
-{{- if .Values.broker.replicas }}
-  value: {{ include "cyxcloud.hosts" (list . "broker" 9092) }}
-{{- else }}
-  value: {{ required "kafka.bootstrapServers is required when broker.replicas is 0" .Values.kafka.bootstrapServers }}
+{{- if .Values.oidc.existingSecret }}
+{{- $_ := required "oidc.existingSecret needs config.console.oidcIssuer" (.Values.config.console).oidcIssuer }}
+{{- $_ := set $own.console "oidcClientSecretFile" "/run/secrets/oidc/client-secret" }}
 {{- end }}
-- {name: CYXCLOUD_KAFKA_WAIT_MAX, value: 10m}
-- name: CYXCLOUD_METADATA_QUERY
-  value: {{ include "cyxcloud.hosts" (list . "metadata" 7001) }}
-{{- if not (hasKey .Values.environment "CYXCLOUD_CLUSTER_DISKS_MIN") }}
-{{- /* The first objects must not get the scheme of a smaller cluster. RS(10,4) needs 14 disks. */}}
-{{- $disks := 0 }}
-{{- range .Values.disk.datacenters }}{{ $disks = add $disks .replicas }}{{ end }}
-- {name: CYXCLOUD_CLUSTER_DISKS_MIN, value: {{ max 1 (min 14 $disks) | quote }}}
+{{- range $section, $settings := .Values.config }}
+{{- range $key, $_ := $settings }}
+{{- if hasKey (get $own $section | default dict) $key }}
+{{- fail (printf "remove config.%s.%s, which the chart sets" $section $key) }}
 {{- end }}
-{{- range $name, $value := .Values.environment }}
-- {name: {{ $name }}, value: {{ $value | quote }}}
 {{- end }}
+{{- end }}
+{{- if .Values.ingress.s3.host }}
+{{- $_ := set $own.console "publicEndpoint" (include "cyxcloud.url" .Values.ingress.s3) }}
+{{- end }}
+{{- if .Values.ingress.console.host }}
+{{- $_ := set $own.gateway "console" (include "cyxcloud.url" .Values.ingress.console) }}
+{{- end }}
+{{- mergeOverwrite $own .Values.config | toYaml }}
 {{- end }}

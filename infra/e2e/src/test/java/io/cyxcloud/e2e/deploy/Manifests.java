@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.cyxcloud.runtime.config.Yaml;
-import io.kubernetes.client.openapi.models.V1Job;
-import io.kubernetes.client.openapi.models.V1NetworkPolicy;
+import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1Ingress;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -27,12 +30,26 @@ final class Manifests {
 
     private static final Map<String, Check> CHECKS =
             Map.of(
-                    "StatefulSet", V1StatefulSet::validateJsonElement,
-                    "Service", V1Service::validateJsonElement,
-                    "PodDisruptionBudget", V1PodDisruptionBudget::validateJsonElement,
-                    "NetworkPolicy", V1NetworkPolicy::validateJsonElement,
-                    "Job", V1Job::validateJsonElement,
-                    "Secret", V1Secret::validateJsonElement);
+                    "StatefulSet",
+                    V1StatefulSet::validateJsonElement,
+                    "Service",
+                    V1Service::validateJsonElement,
+                    "PodDisruptionBudget",
+                    V1PodDisruptionBudget::validateJsonElement,
+                    "ConfigMap",
+                    V1ConfigMap::validateJsonElement,
+                    "Ingress",
+                    V1Ingress::validateJsonElement,
+                    "Role",
+                    V1Role::validateJsonElement,
+                    "RoleBinding",
+                    V1RoleBinding::validateJsonElement,
+                    "ServiceAccount",
+                    V1ServiceAccount::validateJsonElement,
+                    "ServiceMonitor",
+                    _ -> {}, // not part of Kubernetes
+                    "Secret",
+                    V1Secret::validateJsonElement);
 
     private final List<JsonNode> manifests;
 

@@ -134,6 +134,19 @@ final class Container implements AutoCloseable {
         setProcess(command, CAPABILITIES);
     }
 
+    /** Runs a command without capabilities, on a read-only root file system. */
+    void runRestricted(String directory, List<String> command, int user, int group) {
+        runIn(directory, command);
+        setProcess(command, List.of());
+        specification.withObject("/root").put("readonly", true);
+        specification.withObject("/process").put("noNewPrivileges", true);
+        specification.withObject("/process/user").put("uid", user).put("gid", group);
+    }
+
+    boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
     /** Runs an init system, which may mount file systems and create control groups. */
     void runInit(List<String> command) {
         mount("cgroup", "cgroup", "/sys/fs/cgroup", "rw");
@@ -214,7 +227,8 @@ final class Container implements AutoCloseable {
         }
     }
 
-    private int run(List<String> command) throws IOException, InterruptedException {
+    /** Runs a command in the container, and returns its exit code. */
+    int run(List<String> command) throws IOException, InterruptedException {
         ProcessBuilder builder = runc("exec", name);
         builder.command().addAll(command);
         Process running = builder.redirectOutput(bundle.resolve("exec").toFile()).start();

@@ -68,11 +68,7 @@ class DeploymentIT {
 
     @BeforeAll
     static void unpackRelease() throws IOException {
-        String given = System.getProperty("release");
-        Path release = given == null ? directory.resolve("release") : Path.of(given);
-        if (given == null) {
-            Shell.run(DEPLOY.resolve("release").toString(), "--out", release.toString());
-        }
+        Path release = release(directory);
         distribution = find(release, "*-linux-*.tar.gz");
         debianPackage = find(release, "*.deb");
         Shell.script("cd $1; sha256sum --check SHA256SUMS", release);
@@ -248,7 +244,7 @@ class DeploymentIT {
                 Files.createTempFile(directory, "copy", ""), host.run("cat " + file));
     }
 
-    private static void write(URI endpoint, RootCredentials root, String prefix) {
+    static void write(URI endpoint, RootCredentials root, String prefix) {
         try (S3AsyncClient s3 = client(endpoint, root)) {
             for (int size : SIZES) {
                 String key = prefix + size;
@@ -260,7 +256,7 @@ class DeploymentIT {
         verify(endpoint, root, prefix);
     }
 
-    private static void verify(URI endpoint, RootCredentials root, String prefix) {
+    static void verify(URI endpoint, RootCredentials root, String prefix) {
         try (S3AsyncClient s3 = client(endpoint, root)) {
             for (int size : SIZES) {
                 String key = prefix + size;
@@ -290,7 +286,17 @@ class DeploymentIT {
                 .build();
     }
 
-    private static Path find(Path release, String glob) throws IOException {
+    /** Returns the given release, or builds one under a directory. */
+    static Path release(Path directory) throws IOException {
+        String given = System.getProperty("release");
+        Path release = given == null ? directory.resolve("release") : Path.of(given);
+        if (given == null) {
+            Shell.run(DEPLOY.resolve("release").toString(), "--out", release.toString());
+        }
+        return release;
+    }
+
+    static Path find(Path release, String glob) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(release, glob)) {
             return files.iterator().next().toAbsolutePath();
         }

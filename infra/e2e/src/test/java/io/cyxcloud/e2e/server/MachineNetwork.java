@@ -54,6 +54,11 @@ final class MachineNetwork implements AutoCloseable {
         }
     }
 
+    /** Returns the address at which the machines reach the test. */
+    String testAddress() {
+        return testAddress;
+    }
+
     /** Adds a machine without an address, and returns the name of its namespace. */
     String addMachine() throws IOException {
         String machine = name + "-" + namespaces.size();

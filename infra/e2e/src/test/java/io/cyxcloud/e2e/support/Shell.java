@@ -12,11 +12,17 @@ public final class Shell {
 
     /** Runs a command to completion, and fails the test with its output if it does not succeed. */
     public static void run(String... command) throws IOException {
+        var _ = output(command);
+    }
+
+    /** Like {@link #run}, and returns what the command has printed. */
+    public static String output(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.onExit().join().exitValue())
                 .as("%s: %s", String.join(" ", command), output)
                 .isZero();
+        return output;
     }
 
     /** Like {@link #run}, for a script that ends at its first error. */
