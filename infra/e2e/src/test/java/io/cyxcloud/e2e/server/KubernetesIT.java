@@ -140,6 +140,7 @@ class KubernetesIT {
             pods.mayExit.add("cyxcloud-3");
             cyxcloud(pods, "machine drain m5");
             cyxcloud(pods, "machine remove m5");
+            pods.awaitReady(3);
             api.run("kubectl delete pvc data1-cyxcloud-3 --wait=false");
             api.run(REPLICAS + 3);
             pods.awaitReady(3);
