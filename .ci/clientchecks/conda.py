@@ -18,6 +18,7 @@ ENVIRONMENTS = {
     "actionlint": "actionlint=1.7",
     "s3-tests": "boto3=1.43 pyyaml munch gevent isodate requests pytz httplib2 lxml pytest"
     " pytest-timeout pytest-xdist",
+    "kubernetes": "kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4.2 etcd=3.4",
 }
 CACHE = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
 ROOT = os.path.abspath(os.environ.get("CYX_CONDA") or os.path.join(CACHE, "cyxcloud", "clients"))
