@@ -13,19 +13,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps two libc calls that Java lacks. {@code fallocate(2)} with FALLOC_FL_KEEP_SIZE preallocates
+ * Wraps libc calls that Java lacks. {@code fallocate(2)} with FALLOC_FL_KEEP_SIZE preallocates
  * blocks past the end of a file, and {@code truncate(2)} to the current size frees them. Where they
  * are unsupported, files simply grow as they are written. Thread-safe.
  */
 final class NativeFiles {
     private static final Logger LOG = LoggerFactory.getLogger(NativeFiles.class);
+    private static final int READ_ONLY = 0; // O_RDONLY
     private static final int WRITE_ONLY = 1; // O_WRONLY
     private static final int KEEP_SIZE = 1; // FALLOC_FL_KEEP_SIZE
 
     private static final int PUNCH_HOLE = 2; // FALLOC_FL_PUNCH_HOLE
 
     private record Calls(
-            MethodHandle open, MethodHandle close, MethodHandle allocate, MethodHandle truncate) {}
+            MethodHandle open,
+            MethodHandle close,
+            MethodHandle allocate,
+            MethodHandle truncate,
+            MethodHandle sync) {}
 
     private static final @Nullable Calls CALLS = link();
 
@@ -60,9 +65,7 @@ final class NativeFiles {
         }
     }
 
-    /**
-     * Frees preallocated blocks beyond {@code sizeBytes}, which must be the file's current size.
-     */
+    /** Frees preallocated blocks beyond {@code sizeBytes}, which becomes the file's size. */
     static void trim(Path file, long sizeBytes) {
         Calls calls = CALLS;
         if (calls == null) {
@@ -78,13 +81,31 @@ final class NativeFiles {
         }
     }
 
+    /** Tries to commit the whole file system that holds a directory. */
+    static void syncFileSystem(Path directory) {
+        Calls calls = CALLS;
+        if (calls == null) {
+            return;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment name = arena.allocateFrom(directory.toString());
+            int descriptor = (int) calls.open.invokeExact(name, READ_ONLY);
+            if (descriptor >= 0) {
+                var _ = (int) calls.sync.invokeExact(descriptor);
+                var _ = (int) calls.close.invokeExact(descriptor);
+            }
+        } catch (Throwable e) {
+            throw new LinkageError("syncfs", e);
+        }
+    }
+
     @SuppressWarnings("restricted") // Links only well-known libc signatures.
     private static @Nullable Calls link() {
         try {
             Linker linker = Linker.nativeLinker();
             SymbolLookup library = linker.defaultLookup();
             var integer = ValueLayout.JAVA_INT;
-            // off_t is 64 bits on the platforms that have both calls.
+            // off_t is 64 bits on the platforms that have these calls.
             var offset = ValueLayout.JAVA_LONG;
             var address = ValueLayout.ADDRESS;
             return new Calls(
@@ -99,7 +120,10 @@ final class NativeFiles {
                             FunctionDescriptor.of(integer, integer, integer, offset, offset)),
                     linker.downcallHandle(
                             library.findOrThrow("truncate"),
-                            FunctionDescriptor.of(integer, address, offset)));
+                            FunctionDescriptor.of(integer, address, offset)),
+                    linker.downcallHandle(
+                            library.findOrThrow("syncfs"),
+                            FunctionDescriptor.of(integer, integer)));
         } catch (RuntimeException | LinkageError e) {
             LOG.info("segments are not preallocated: {}", e.toString());
             return null;

@@ -406,7 +406,8 @@ public final class SegmentWriter implements AutoCloseable {
                         PREALLOCATE_BYTES_MAX);
         while (segment.preallocatedTo < upTo) {
             long bytes = Math.min(stepBytes, segmentSizeBytesMax - segment.preallocatedTo);
-            if (files.freeBytes() >= PREALLOCATE_FREE_BYTES_MIN) {
+            // Btrfs keeps a whole extent while any part is in use, so holes would free nothing.
+            if (files.overwritesInPlace() && files.freeBytes() >= PREALLOCATE_FREE_BYTES_MIN) {
                 segment.file.reserve(segment.preallocatedTo, bytes);
             }
             segment.preallocatedTo += bytes;

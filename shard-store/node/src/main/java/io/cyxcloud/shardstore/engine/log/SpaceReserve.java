@@ -51,11 +51,19 @@ public final class SpaceReserve {
         }
     }
 
-    /** Returns the reserve to the file system, if it exists. */
+    /** Returns the reserve to the file system, if it exists. It counts as free on return. */
     public synchronized void release() {
         allocated = false;
         try {
+            long sizeBytes = file.toFile().length();
+            if (sizeBytes > 0) {
+                NativeFiles.trim(file, 0); // XFS frees a deleted file in the background.
+            }
             if (Files.deleteIfExists(file)) {
+                Path directory = file.resolveSibling(".");
+                if (directory.toFile().getUsableSpace() < sizeBytes) {
+                    NativeFiles.syncFileSystem(directory); // Btrfs frees it with the next commit.
+                }
                 LOG.warn("the file system is full: released the space reserve {}", file);
             }
         } catch (IOException e) {
