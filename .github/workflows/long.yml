@@ -39,3 +39,9 @@ jobs:
           PART: ${{ matrix.part }}
           S3_TESTS_DIR: /src/target/ceph
           S3_TESTS_PYTHON: /src/target/python/bin/python
+      - if: failure() || matrix.part == 'soak'
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: infra/e2e/target/server-logs
+          if-no-files-found: ignore

@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.compare;
 
 import io.cyxcloud.perf.compare.Comparison.Ratio;
+import io.cyxcloud.perf.measure.Svg;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.stream.DoubleStream;

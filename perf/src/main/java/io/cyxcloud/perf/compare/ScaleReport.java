@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.compare;
 
+import io.cyxcloud.perf.measure.Svg;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;

@@ -3,6 +3,7 @@ package io.cyxcloud.perf.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.perf.compare.ScaleReport.Cost;
+import io.cyxcloud.perf.measure.Svg;
 import org.junit.jupiter.api.Test;
 
 class ScaleReportTest {

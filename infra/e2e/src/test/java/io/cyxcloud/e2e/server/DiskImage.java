@@ -7,33 +7,53 @@ import io.cyxcloud.e2e.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
- * An ext4 file system on a sparse loop image that can fail in several ways. Needs root, loop
- * devices, {@code mkfs.ext4} and {@code python3}.
+ * A file system on a sparse loop image that can fail in several ways. Needs root, loop devices, its
+ * {@code mkfs} and {@code python3}.
  */
 final class DiskImage implements AutoCloseable {
-    /**
-     * EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: the file system stops at once, and writes
-     * neither its page cache nor its running journal transaction.
-     */
-    private static final String SHUT_DOWN =
-            "import fcntl, os, struct, sys; fcntl.ioctl(os.open(sys.argv[1], os.O_RDONLY),"
-                    + " 0x8004587d, struct.pack('I', 2))";
+    /** The mount options keep a file system from covering for applications that do not sync. */
+    enum Type {
+        EXT4("-m 0 -T largefile -J size=32", "loop,noauto_da_alloc,commit=600,errors=remount-ro"),
+        XFS("", "loop"),
+        BTRFS("", "loop,commit=300");
 
-    /** Turns off the heuristics by which ext4 covers for applications that do not sync. */
-    private static final String OPTIONS = "loop,noauto_da_alloc,commit=600,errors=remount-ro";
+        private final String formatOptions;
+        private final String mountOptions;
 
+        Type(String formatOptions, String mountOptions) {
+            this.formatOptions = formatOptions;
+            this.mountOptions = mountOptions;
+        }
+
+        /** Deals out {@code -DfileSystems=xfs,btrfs} over the disks of a cluster. */
+        static Type ofDisk(int index) {
+            String[] names = System.getProperty("fileSystems", "ext4").split(",", -1);
+            return valueOf(names[index % names.length].toUpperCase(Locale.ROOT));
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private static final String FILLER = "filler";
+
+    private final Type type;
     private final Path image;
     private final Path root;
 
     /** Mounts a new file system on an empty directory. */
-    DiskImage(Path root) throws IOException {
+    DiskImage(Path root, Type type) throws IOException {
         assertThat(System.getProperty("user.name"))
                 .as("mounting an image needs root")
                 .isEqualTo("root");
         this.image = Path.of(root + ".img");
         this.root = root;
+        this.type = type;
         format();
         mount();
     }
@@ -44,14 +64,13 @@ final class DiskImage implements AutoCloseable {
 
     /** Makes unsynced tails of random lengths durable, and all changes to directories. */
     void writeBackSome(long seed) throws IOException {
-        Shell.run(
-                "python3", "src/test/python/write_back.py", root.toString(), String.valueOf(seed));
+        inject("write_back " + seed);
     }
 
     /** Discards everything that is not synced, and mounts again. No file may be open. */
     void cutPower() throws IOException {
         Path canary = Files.writeString(root.resolve("canary"), "not synced");
-        Shell.run("python3", "-c", SHUT_DOWN, root.toString());
+        inject("shut_down");
         remount();
         assertThat(canary.toFile().length()).as("the cut discards unsynced writes").isZero();
         Files.deleteIfExists(canary);
@@ -75,22 +94,21 @@ final class DiskImage implements AutoCloseable {
         Shell.script("! mountpoint -q $1 || fsfreeze --unfreeze $1 || true", root);
     }
 
-    /** Reports an error to ext4, which then rejects writes until {@link #remount}. */
+    /** Causes an error, after which writes fail until {@link #remount}. On XFS, reads do too. */
     void turnReadOnly() throws IOException {
-        Shell.script(
-                "echo test > /sys/fs/ext4/$(basename $(findmnt -no SOURCE $1))/trigger_fs_error",
-                root);
+        inject("fail");
         assertThatThrownBy(() -> Files.createFile(root.resolve("canary")))
                 .isInstanceOf(IOException.class);
     }
 
     /** Allocates all free blocks until {@link #free}. The image stays sparse. */
     void fill() throws IOException {
-        Shell.script("! fallocate --length 32G $1 && test -s $1", filler());
+        inject("fill " + FILLER);
     }
 
     void free() throws IOException {
-        Files.delete(filler());
+        Files.deleteIfExists(root.resolve(FILLER));
+        Shell.script("sync --file-system $1", root); // or Btrfs waits for its next commit
     }
 
     /** No file may be open. */
@@ -105,23 +123,33 @@ final class DiskImage implements AutoCloseable {
      */
     void remountWithDelay() throws IOException {
         close();
-        Shell.run("../../perf/slow-disk/mount", image.toString(), root.toString(), "0", OPTIONS);
+        Shell.run(
+                "../../perf/slow-disk/mount",
+                image.toString(),
+                root.toString(),
+                "0",
+                type.mountOptions);
     }
 
     void setFlushTime(int ms) throws IOException {
         Files.writeString(Path.of(image + ".delay"), String.valueOf(ms));
     }
 
-    private Path filler() {
-        return root.resolve("lost+found/filler");
+    @Override
+    public String toString() {
+        return root + " (" + type + ")";
+    }
+
+    private void inject(String fault) throws IOException {
+        Shell.script("python3 src/test/python/disk_faults.py $1 $2 $3", type, root, fault);
     }
 
     private void format() throws IOException {
-        Shell.script("truncate --size=32G $1; mkfs.ext4 -q -m 0 -T largefile -J size=32 $1", image);
+        Shell.script("truncate --size=32G $1; mkfs.$2 -q $3 $1", image, type, type.formatOptions);
     }
 
     private void mount() throws IOException {
-        Shell.run("mount", "-o", OPTIONS, image.toString(), root.toString());
+        Shell.run("mount", "-o", type.mountOptions, image.toString(), root.toString());
     }
 
     /** Unmounts, which also detaches the loop device. */

@@ -14,6 +14,7 @@ enum Fault {
     ROLLING_RESTART(Scope.HANDOVER, Injection::restartEach),
     SKEWED_CLOCK(Scope.MACHINE, Injection::skewClock),
 
+    POWER_CUT_OF_ONE_MACHINE(Scope.MACHINE, on -> on.crash(on.machine()::cutPower)),
     POWER_CUT(Scope.CLUSTER, on -> on.cutPower(() -> {})),
     POWER_CUT_DESTROYS_DISK(Scope.CLUSTER, on -> on.cutPower(on.disk()::replace)),
     POWER_CUT_AFTER_KEY_CHANGES(Scope.CLUSTER, KeyChanges::survivePowerCut),
@@ -81,6 +82,19 @@ enum Fault {
                         DAMAGE_AFTER_CRASH,
                         DAMAGE_WHILE_RUNNING)
                 .contains(this);
+    }
+
+    boolean restartsAll() {
+        return scope == Scope.CLUSTER || scope == Scope.HANDOVER;
+    }
+
+    /** Returns whether the victim's process runs on. */
+    boolean sparesProcess() {
+        return switch (this) {
+            case PAUSE -> true;
+            case NEW_ADDRESS, SLOW_DISK -> false;
+            default -> scope != Scope.MACHINE && !restartsAll();
+        };
     }
 
     boolean appliesTo(Layout layout) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.linearizability.RegisterLoad;
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
+import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.testkit.Seeds;
 import io.cyxcloud.testkit.cluster.TestServer;
 import io.cyxcloud.testkit.cluster.VerifiedLoad;
@@ -49,9 +50,9 @@ final class FaultHarness implements AutoCloseable {
     private final List<String> missedTargets = new ArrayList<>();
     private @Nullable RegisterLoad registers;
 
-    FaultHarness(Path directory, String layout) throws IOException {
+    FaultHarness(Path directory, String layout, String... options) throws IOException {
         this.layout = Layout.of(layout);
-        this.cluster = ServerCluster.onImages(directory);
+        this.cluster = ServerCluster.onImages(directory, options);
         this.health = new HealthChecks(cluster);
     }
 
@@ -79,14 +80,19 @@ final class FaultHarness implements AutoCloseable {
                         random.nextLong());
     }
 
-    /** Returns random faults. None repeats before all that apply to the layout have occurred. */
-    List<Fault> randomFaults(int count) {
+    /** Returns the faults that apply to the layout, in random order. */
+    List<Fault> allFaults() {
         List<Fault> kinds = new ArrayList<>(List.of(Fault.values()));
         kinds.removeIf(fault -> !fault.appliesTo(layout));
+        Collections.shuffle(kinds, random);
+        return kinds;
+    }
+
+    /** Returns random faults. None repeats before all that apply to the layout have occurred. */
+    List<Fault> randomFaults(int count) {
         List<Fault> faults = new ArrayList<>();
         while (faults.size() < count) {
-            Collections.shuffle(kinds, random);
-            faults.addAll(kinds);
+            faults.addAll(allFaults());
         }
         return faults.subList(0, count);
     }
@@ -110,7 +116,7 @@ final class FaultHarness implements AutoCloseable {
         var _ = cluster.awaitRound("without a fault");
         var _ = load.takeFailedCount();
 
-        TestServer.report("== " + fault + " on " + victim.disk().root());
+        TestServer.report("== " + fault + " on " + victim.disk());
         fault.inject(victim);
         TestServer.report("the fault has ended");
         cluster.machines().forEach(health::admitWhenReady);
@@ -124,6 +130,28 @@ final class FaultHarness implements AutoCloseable {
         health.awaitReportedHealthy();
         health.awaitTruthfulProbes();
         recordOutage(fault, outage, failedCount);
+    }
+
+    /** Ends a fault whose injection has failed halfway, and waits until the cluster has healed. */
+    void abandon(Fault fault, Injection victim) throws Exception {
+        cluster.healNetwork();
+        for (DiskImage disk : victim.allDisks()) {
+            disk.thaw();
+        }
+        if (!fault.sparesProcess()) {
+            victim.machine().server().close();
+            victim.disk().remount();
+        }
+        victim.disk().free();
+        for (Machine machine : cluster.machines()) {
+            if (machine.server().isAlive()) {
+                Shell.signal("CONT", machine.server().process());
+            } else {
+                machine.start();
+            }
+        }
+        cluster.machines().forEach(health::admitWhenReady);
+        var _ = cluster.awaitHealthy(layout.diskCount());
     }
 
     /** Waits until all shards are intact. Call it before damaging the shards of another disk. */

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the {@link FaultHarness} on each of {@code -Dlayouts=1x4,3x2}. {@code -Dfaults} is a number
- * of random faults, or a list such as {@code KILL,BIT_FLIPS@2}, where 2 is the victim's disk.
+ * of random faults, {@code all}, or a list such as {@code KILL,BIT_FLIPS@2}, where 2 is the
+ * victim's disk.
  */
 @Tag("faults")
 @Tag("long")
@@ -25,10 +26,11 @@ class RandomFaultsIT {
         String faults = System.getProperty("faults", "10");
         try (FaultHarness harness = new FaultHarness(directory, layout)) {
             List<String> items =
-                    faults.matches("\\d+")
-                            ? harness.randomFaults(Integer.parseInt(faults)).stream()
-                                    .map(Fault::name)
-                                    .toList()
+                    faults.matches("\\d+|all")
+                            ? (faults.equals("all")
+                                            ? harness.allFaults()
+                                            : harness.randomFaults(Integer.parseInt(faults)))
+                                    .stream().map(Fault::name).toList()
                             : List.of(faults.split(","));
             harness.start();
 

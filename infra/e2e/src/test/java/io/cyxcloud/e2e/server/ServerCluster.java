@@ -48,7 +48,7 @@ final class ServerCluster implements AutoCloseable {
     private static final long LAST_BYTES_TO_ENCODE = 32L << 20;
 
     /** Receives a directory with the servers' output for each cluster. */
-    private static final Path KEPT_LOGS = Path.of(System.getProperty("logs", "target/server-logs"));
+    static final Path KEPT_LOGS = Path.of(System.getProperty("logs", "target/server-logs"));
 
     /** A server and its place in the network. */
     final class Machine {
@@ -91,6 +91,14 @@ final class ServerCluster implements AutoCloseable {
             network.drop(sender.address, namespace, match);
         }
 
+        /** Discards whatever is not synced. The server must have ended. */
+        void cutPower() throws IOException {
+            for (DiskImage image : images) {
+                image.cutPower();
+            }
+            server.clearRunDirectory();
+        }
+
         void changeAddress() throws IOException {
             address = network.assignAddress(namespace);
         }
@@ -129,9 +137,9 @@ final class ServerCluster implements AutoCloseable {
         this.network = new MachineNetwork();
     }
 
-    /** Creates a cluster with the default settings, in which each disk is a {@link DiskImage}. */
-    static ServerCluster onImages(Path directory) throws IOException {
-        return new ServerCluster(directory, List.of(), true);
+    /** Creates a cluster in which each disk is a {@link DiskImage}. */
+    static ServerCluster onImages(Path directory, String... options) throws IOException {
+        return new ServerCluster(directory, List.of(options), true);
     }
 
     /** Applies {@link TestServer#install} to the machines that are added from now on. */
@@ -160,10 +168,7 @@ final class ServerCluster implements AutoCloseable {
     void cutPower() throws IOException {
         killAll();
         for (Machine machine : machines) {
-            for (DiskImage image : machine.images) {
-                image.cutPower();
-            }
-            machine.server.clearRunDirectory();
+            machine.cutPower();
         }
     }
 
@@ -434,7 +439,8 @@ final class ServerCluster implements AutoCloseable {
         machine.server.addDisks(diskCount);
         if (onImages) {
             for (Path disk : machine.server.disks()) {
-                machine.images.add(new DiskImage(disk));
+                int index = machines.stream().mapToInt(one -> one.images.size()).sum();
+                machine.images.add(new DiskImage(disk, DiskImage.Type.ofDisk(index)));
             }
         }
         return machine;

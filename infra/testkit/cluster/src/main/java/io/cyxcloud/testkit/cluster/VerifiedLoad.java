@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -47,6 +48,9 @@ public final class VerifiedLoad implements AutoCloseable {
 
     /** Requests that take longer are printed. */
     private static final Duration SLOW = Duration.ofSeconds(5);
+
+    /** With a bounded live set, a client has twice the objects that it writes in this time. */
+    private static final long LIFETIME_MS = 60_000;
 
     /** The pauses keep the data small, and leave the cores to the servers. */
     private enum Workload {
@@ -100,7 +104,13 @@ public final class VerifiedLoad implements AutoCloseable {
     private final AtomicInteger failedCount = new AtomicInteger();
     private final AtomicLong slowestNs = new AtomicLong();
     private final Random sampler;
-    private int verifiedCount;
+    private final AtomicInteger writtenCount = new AtomicInteger();
+
+    /** The requests of which a failed attempt may still take effect. */
+    private final Set<String> repeated = ConcurrentHashMap.newKeySet();
+
+    private Set<Stored> verified = Set.of();
+    private volatile boolean isBounded;
     private volatile List<URI> endpoints;
     private volatile @Nullable Throwable violation;
     private volatile String lastError = "none";
@@ -158,14 +168,22 @@ public final class VerifiedLoad implements AutoCloseable {
         endpoints = List.copyOf(available);
     }
 
+    /**
+     * Halves the rate, and bounds the live set. Each client keeps its first and its latest objects,
+     * and deletes the others after reading them back.
+     */
+    public void boundLiveSet() {
+        isBounded = true;
+    }
+
     /** Returns just after a write was acknowledged, while all clients send without a pause. */
     public void awaitBusy() {
-        int target = acknowledged.size() + clients.size();
+        int target = writtenCount.get() + clients.size();
         hurry();
         await().atMost(TestServer.WAIT_MAX)
                 .pollInterval(Duration.ofMillis(5))
                 .failFast(this::requireNoViolation)
-                .until(() -> acknowledged.size() >= target);
+                .until(() -> writtenCount.get() >= target);
     }
 
     /** Waits until every client has completed several requests that began after this call. */
@@ -210,17 +228,20 @@ public final class VerifiedLoad implements AutoCloseable {
      */
     public void verify(int sampleSize) throws InterruptedException {
         List<Stored> all = List.copyOf(acknowledged);
-        List<Stored> chosen = new ArrayList<>(all.subList(0, verifiedCount));
+        List<Stored> chosen = new ArrayList<>(all.stream().filter(verified::contains).toList());
         Collections.shuffle(chosen, sampler);
-        chosen.subList(Math.min(sampleSize, verifiedCount), verifiedCount).clear();
-        chosen.addAll(all.subList(verifiedCount, all.size()));
-        verifiedCount = all.size();
+        chosen.subList(Math.min(sampleSize, chosen.size()), chosen.size()).clear();
+        all.stream().filter(one -> !verified.contains(one)).forEach(chosen::add);
+        verified = Set.copyOf(all);
         List<String> gone = List.copyOf(deleted);
         retry(
                 "LIST",
                 s3 -> {
                     Set<String> listed = Set.copyOf(s3.keys());
-                    assertThat(all.stream().filter(one -> !listed.contains(one.key())))
+                    assertThat(
+                                    all.stream()
+                                            .filter(one -> !listed.contains(one.key()))
+                                            .filter(acknowledged::contains))
                             .as("lost writes, of %d", all.size())
                             .isEmpty();
                     assertThat(gone.stream().filter(listed::contains))
@@ -321,13 +342,37 @@ public final class VerifiedLoad implements AutoCloseable {
                 case MULTIPART -> write(new Stored(key, PART_BYTES + random.nextInt(1, 1 << 18)));
                 case CHANGE -> change(key, random);
                 case READ -> {
-                    if (!acknowledged.isEmpty()) {
-                        read(acknowledged.get(random.nextInt(acknowledged.size())));
+                    List<Stored> all = List.copyOf(acknowledged);
+                    if (!all.isEmpty()) {
+                        read(all.get(random.nextInt(all.size())));
                     }
                 }
             }
+            long pauseMs = client.workload().pauseMs;
+            if (isBounded) {
+                deleteSurplus(prefix, (int) (LIFETIME_MS / pauseMs));
+                pauseMs *= 2;
+            }
             client.doneCount().incrementAndGet();
-            var _ = client.hurry().tryAcquire(client.workload().pauseMs, TimeUnit.MILLISECONDS);
+            var _ = client.hurry().tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void deleteSurplus(String prefix, int keptPerEnd) throws InterruptedException {
+        List<Stored> own =
+                acknowledged.stream().filter(one -> one.key().startsWith(prefix)).toList();
+        if (own.size() > 2 * keptPerEnd) {
+            Stored object = own.get(keptPerEnd);
+            read(object);
+            acknowledged.remove(object);
+            delete(object.key());
+        }
+    }
+
+    private void delete(String key) throws InterruptedException {
+        retry("DELETE " + key, s3 -> s3.delete(key));
+        if (!repeated.contains("PUT " + key)) {
+            deleted.add(key);
         }
     }
 
@@ -337,8 +382,7 @@ public final class VerifiedLoad implements AutoCloseable {
             return; // It may still take effect, even after a later request.
         }
         if (random.nextBoolean()) {
-            retry("DELETE " + key, s3 -> s3.delete(key));
-            deleted.add(key);
+            delete(key);
         } else {
             write(new Stored(key, random.nextInt(2 * INLINE_BYTES_MAX), key + " again"));
         }
@@ -356,15 +400,23 @@ public final class VerifiedLoad implements AutoCloseable {
                     }
                 });
         acknowledged.add(object);
+        writtenCount.incrementAndGet();
     }
 
     private void read(Stored object) throws InterruptedException {
         retry(
                 "GET " + object.key(),
-                s3 ->
+                s3 -> {
+                    try {
                         assertThat(Arrays.equals(s3.get(object.key()), object.content()))
                                 .as("content of %s", object)
-                                .isTrue());
+                                .isTrue();
+                    } catch (CompletionException e) {
+                        if (acknowledged.contains(object)) { // or its writer has just deleted it
+                            throw e;
+                        }
+                    }
+                });
     }
 
     private void upload(S3AsyncClient s3, String key, byte[] content) {
@@ -391,6 +443,7 @@ public final class VerifiedLoad implements AutoCloseable {
             throws InterruptedException {
         long startNs = System.nanoTime();
         while (!attempt(request)) {
+            repeated.add(name);
             if (System.nanoTime() - startNs > TestServer.WAIT_MAX.toNanos()) {
                 throw new AssertionError(name + " keeps failing: " + lastError);
             }

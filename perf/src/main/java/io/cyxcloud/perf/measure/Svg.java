@@ -1,18 +1,18 @@
-package io.cyxcloud.perf.compare;
+package io.cyxcloud.perf.measure;
 
 import java.util.Formatter;
 import java.util.Locale;
 
-/** A plot in progress. Its texts are names from this package and numbers, and are not escaped. */
-final class Svg {
-    static final String MET = "#0969da";
-    static final String MISSED = "#cf222e";
-    static final String NEUTRAL = "#666";
-    static final String GRID = "#ddd";
+/** A plot in progress. Its texts are not escaped. */
+public final class Svg {
+    public static final String MET = "#0969da";
+    public static final String MISSED = "#cf222e";
+    public static final String NEUTRAL = "#666";
+    public static final String GRID = "#ddd";
 
     private final Formatter svg = new Formatter(Locale.ROOT);
 
-    Svg(int width, int height, String title, String legend) {
+    public Svg(int width, int height, String title, String legend) {
         svg.format(
                 "<svg xmlns='http://www.w3.org/2000/svg' width='%1$d' height='%2$d' viewBox='0 0 %1$d %2$d'"
                         + " font-family='sans-serif' font-size='13'>%n",
@@ -22,21 +22,21 @@ final class Svg {
         text(12, 44, "start", legend);
     }
 
-    void line(double x1, int y1, double x2, int y2, String color, int width) {
+    public void line(double x1, int y1, double x2, int y2, String color, int width) {
         svg.format(
                 "<line x1='%.1f' y1='%d' x2='%.1f' y2='%d' stroke='%s' stroke-width='%d'/>%n",
                 x1, y1, x2, y2, color, width);
     }
 
-    void dot(double x, int y, String color) {
+    public void dot(double x, int y, String color) {
         svg.format("<circle cx='%.1f' cy='%d' r='5' fill='%s'/>%n", x, y, color);
     }
 
-    void text(double x, int y, String anchor, String label) {
+    public void text(double x, int y, String anchor, String label) {
         svg.format("<text x='%.1f' y='%d' text-anchor='%s'>%s</text>%n", x, y, anchor, label);
     }
 
-    String finish() {
+    public String finish() {
         return svg.format("</svg>%n").toString();
     }
 }
