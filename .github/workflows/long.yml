@@ -34,3 +34,9 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           S3_TESTS_DIR: /src/target/ceph
+      - if: failure() || matrix.part == 'soak'
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: infra/e2e/target/server-logs
+          if-no-files-found: ignore
