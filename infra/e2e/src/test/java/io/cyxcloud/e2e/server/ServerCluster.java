@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -121,6 +123,7 @@ final class ServerCluster implements AutoCloseable {
     private String lastWait = "";
     private boolean finished;
     private @Nullable Path launcher;
+    private Map<String, String> environment = Map.of();
     private int sampleSize = Integer.MAX_VALUE;
 
     /** Creates a cluster on plain directories, whose background work starts early. */
@@ -145,6 +148,11 @@ final class ServerCluster implements AutoCloseable {
     /** Applies {@link TestServer#install} to the machines that are added from now on. */
     void install(@Nullable Path other) {
         launcher = other;
+    }
+
+    /** Gives a cluster secret to the machines that are added from now on, as the packages do. */
+    void useSecret() {
+        environment = Map.of("CYXCLOUD_CLUSTER_SECRET", UUID.randomUUID().toString());
     }
 
     List<Machine> machines() {
@@ -436,6 +444,7 @@ final class ServerCluster implements AutoCloseable {
         Machine machine = new Machine(wrapper, javaFlags);
         machines.add(machine);
         machine.server.install(launcher);
+        machine.server.setEnvironment(environment);
         machine.server.addDisks(diskCount);
         if (onImages) {
             for (Path disk : machine.server.disks()) {

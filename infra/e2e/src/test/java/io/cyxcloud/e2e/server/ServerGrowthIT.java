@@ -85,6 +85,7 @@ class ServerGrowthIT {
     @Test
     void rotatesTheAuthorityOfThreeMachines(@TempDir Path directory) throws Exception {
         try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
+            cluster.useSecret();
             TestServer first = cluster.found(1).server();
             cluster.admit(cluster.join(1));
             Machine third = cluster.join(1);

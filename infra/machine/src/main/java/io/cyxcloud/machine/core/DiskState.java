@@ -7,7 +7,7 @@ public enum DiskState {
     DRAINING,
     /** Missing or broken, but still a member: it may return with its data. */
     FAILED,
-    /** An empty disk took its place. It is no member, but may return with only its shards. */
+    /** An empty disk took its place. It is no member, but becomes one again if it is mounted. */
     REPLACED,
     /** Removed by the operator. This state is final. */
     RETIRED;

@@ -3,6 +3,7 @@ package io.cyxcloud.machine.disk;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
@@ -10,8 +11,6 @@ import io.cyxcloud.runtime.pki.SecretsDirectory;
 import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -78,10 +77,13 @@ public record Disk(Path root, DiskLabel label) {
         return DiskLabel.digest(label.id());
     }
 
-    /** Returns whether a roster has this disk as replaced or retired, or another under its name. */
+    /**
+     * Returns whether a roster has this disk as retired, or another under its name. A replaced disk
+     * has not left: it may have the only intact copy of a record.
+     */
     public boolean hasLeft(Roster roster) {
         return entryIn(roster)
-                .filter(entry -> !entry.state().isMember() || !entry.id().equals(id()))
+                .filter(entry -> entry.state() == DiskState.RETIRED || !entry.id().equals(id()))
                 .isPresent();
     }
 
@@ -126,11 +128,6 @@ public record Disk(Path root, DiskLabel label) {
     /** Returns the entry that has this disk's name. */
     public Optional<DiskEntry> entryIn(Roster roster) {
         return roster.machine(name().machine()).flatMap(machine -> machine.disk(number()));
-    }
-
-    boolean hasMetadata() {
-        return !Stream.of(SHARED, LOG, STATE)
-                .allMatch(name -> Files.notExists(root.resolve(name), LinkOption.NOFOLLOW_LINKS));
     }
 
     @Override

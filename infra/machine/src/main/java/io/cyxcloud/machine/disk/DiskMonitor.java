@@ -238,10 +238,8 @@ final class DiskMonitor {
             bay.disk()
                     .ifPresent(disk -> {
                         String reason = reports.remove(disk);
-                        if (disk.hasLeft(roster.current())) {
-                            remove(
-                                    bay,
-                                    isRetired(disk.label()) ? "it was retired" : "it was replaced");
+                        if (isRetired(disk.label())) {
+                            remove(bay, "it was retired");
                         } else if (reason != null) {
                             remove(bay, reason);
                             bay.backOff();
@@ -329,19 +327,10 @@ final class DiskMonitor {
                                 .formatted(label.name(), roster.self().nameOf(other)));
             }
         }
-        Disk disk = new Disk(bay.path(), label);
-        if (disk.hasLeft(roster.current())) {
-            if (calls.call(disk::hasMetadata)) {
-                return Optional.of(
-                        "holds the replaced disk %s, whose metadata is no longer trusted. To use its shards, move its directories cluster, log and state off the disk"
-                                .formatted(label.name()));
-            }
-            roster.updateSelf(
-                    self -> self.withDisk(disk.number(), one -> one.withState(DiskState.FAILED)));
-        }
         bay.lock();
         try {
             bay.requireWritable();
+            Disk disk = new Disk(bay.path(), label);
             calls.call(() -> {
                 if (!label.isIntactIn(disk.root()) || DiskSet.readRoster(disk).isEmpty()) {
                     LOG.warn("disk {} has damaged files, and is being repaired", disk);
@@ -488,7 +477,7 @@ final class DiskMonitor {
     private MachineEntry withStates(MachineEntry self) {
         MachineEntry next = self;
         for (DiskEntry entry : self.disks()) {
-            if (!entry.state().isMember()) {
+            if (!entry.state().isMember() && find(entry).isEmpty()) {
                 continue;
             }
             next =

@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,8 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A shared secret from which a new machine derives its own {@link JoinToken}. A member vouches for
@@ -97,5 +94,7 @@ final class JoinSecret {
         return sign("applicant " + cluster + machine);
     }
 
-private String sign(String text) { return SecretLock.hmac(keyHex, text).substring(0, 2 * JoinToken.SECRET_BYTES); }
+    private String sign(String text) {
+        return SecretLock.hmac(keyHex, text).substring(0, 2 * JoinToken.SECRET_BYTES);
+    }
 }

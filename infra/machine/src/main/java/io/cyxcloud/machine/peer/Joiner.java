@@ -100,7 +100,7 @@ public final class Joiner {
     public static void requireSameCluster(String argument, UUID cluster) {
         JoinToken token;
         try {
-            token = tokens.get();
+            token = read(argument);
         } catch (IOException | OperatorException e) {
             return;
         }
@@ -136,7 +136,7 @@ public final class Joiner {
         String reported = "";
         while (true) {
             try {
-                JoinToken token = read(argument);
+                JoinToken token = tokens.get();
                 return apply(token, stored.apply(token.cluster()).peerSecret(), applicant);
             } catch (IOException e) {
                 String reason = String.valueOf(e.getMessage());

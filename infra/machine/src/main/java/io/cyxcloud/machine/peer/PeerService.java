@@ -3,6 +3,7 @@ package io.cyxcloud.machine.peer;
 import io.cyxcloud.kafka.recovery.ReplicaSource;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
+import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.MachineState;
@@ -211,10 +212,10 @@ public final class PeerService implements AutoCloseable {
     /** A disk that starts without the machine's others does not know that it has left. */
     private void requireMemberDisks(List<DiskEntry> working) {
         for (DiskEntry disk : working) {
-            if (!roster.self().disk(disk.number()).orElseThrow().state().isMember()) {
+            if (roster.self().disk(disk.number()).orElseThrow().state() == DiskState.RETIRED) {
                 throw new OperatorException(
                         disk.path()
-                                + " holds a disk that was replaced or removed. Start with the machine's current disks");
+                                + " holds a disk that was removed. Start with the machine's current disks");
             }
         }
     }

@@ -49,7 +49,8 @@ final class PeerSockets {
     private final Supplier<PeerSecret> secret;
     private @Nullable TlsSnapshot loaded;
 
-    private PeerSockets(@Nullable TlsFiles files, Predicate<String> isPinned, Supplier<PeerSecret> secret) {
+    private PeerSockets(
+            @Nullable TlsFiles files, Predicate<String> isPinned, Supplier<PeerSecret> secret) {
         this.secret = secret;
         this.files = files;
         this.isPinned = isPinned;
@@ -62,10 +63,13 @@ final class PeerSockets {
 
     /** Connects without a certificate, to servers whose CA has this SHA-256. */
     static PeerSockets pinned(String fingerprint, PeerSecret secret) {
-        return new PeerSockets(null, fingerprint::equals, () -> secret); }
+        return new PeerSockets(null, fingerprint::equals, () -> secret);
+    }
 
-/** Connects to a server of any cluster. Send it no secret, and authenticate its response. */
-static PeerSockets unverified() { return new PeerSockets(null, _ -> true, () -> PeerSecret.NONE); }
+    /** Connects to a server of any cluster. Send it no secret, and authenticate its response. */
+    static PeerSockets unverified() {
+        return new PeerSockets(null, _ -> true, () -> PeerSecret.NONE);
+    }
 
     PeerSecret secret() {
         return secret.get();

@@ -279,33 +279,21 @@ class DiskSetTest {
                 .containsExactly(
                         "d1 REPLACED", "d2 REPLACED", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
 
-        Roster forged = machine.roster.current().withNewLog("forged");
-        RosterFile.write(root.resolve("b-old/cluster/roster.json"), forged);
-        closeAll();
-        assertThat(open("a", "b", "c", "b-old").healthy())
-                .map(Disk::number)
-                .containsExactly(3, 4, 5);
-        for (String name : List.of("cluster", "log", "state")) {
-            Path untrusted = Files.createDirectories(root.resolve("b-old").resolve(name));
-            Started refusing = restart("a", "b", "c", "b-old");
-            assertThat(refusing.disks.problems())
-                    .singleElement()
-                    .asString()
-                    .contains("no longer trusted");
-            assertThat(refusing.roster.current()).isEqualTo(machine.roster.current());
-            DirectoryTree.delete(untrusted);
-        }
-
         Started again = restart("a", "b", "c", "b-old");
         assertThat(again.states())
                 .containsExactly("d1 REPLACED", "d2 ACTIVE", "d3 ACTIVE", "d4 ACTIVE", "d5 ACTIVE");
 
         again.roster.updateSelf(
                 self -> self.withDisk(1, disk -> disk.withState(DiskState.RETIRED)));
-        assertThat(restart("a", "b", "c", "a-old").disks.problems())
+        RosterFile.write(
+                root.resolve("a-old/cluster/roster.json"),
+                again.roster.current().withNewLog("forged"));
+        Started refusing = restart("a", "b", "c", "a-old");
+        assertThat(refusing.disks.problems())
                 .singleElement()
                 .asString()
                 .contains("retired disk m1-d1");
+        assertThat(refusing.roster.current().toString()).doesNotContain("forged");
     }
 
     @Test

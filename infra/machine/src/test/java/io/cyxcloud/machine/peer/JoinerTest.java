@@ -281,7 +281,7 @@ class JoinerTest {
                 anonymous(token.text()),
                 sponsor,
                 PeerCall.JOIN,
-                new PeerCall.JoinRequest(token.secret(), "", applicant, RulesRange.SUPPORTED));
+                new PeerCall.JoinRequest(token.secret(), applicant, RulesRange.SUPPORTED));
     }
 
     private static String through(TestMachine sponsor, String text) {

@@ -213,7 +213,7 @@ class SharedAuthorityTest {
     }
 
     @Test
-    void aDiskLearnsFromAnotherMachineThatItWasReplaced() throws Exception {
+    void aDiskLearnsFromAnotherMachineThatItWasRemoved() throws Exception {
         second.join(first.found().invite()).close();
         first.store()
                 .update(roster ->
@@ -221,8 +221,8 @@ class SharedAuthorityTest {
                                 2,
                                 machine ->
                                         machine.withDisk(
-                                                1, disk -> disk.withState(DiskState.REPLACED))));
-        assertThatThrownBy(second::restart).hasMessageContaining("was replaced or removed");
+                                                1, disk -> disk.withState(DiskState.RETIRED))));
+        assertThatThrownBy(second::restart).hasMessageContaining("was removed");
     }
 
     @Test
