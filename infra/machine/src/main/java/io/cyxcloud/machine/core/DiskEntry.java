@@ -17,7 +17,7 @@ import java.util.UUID;
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
  * @param metadataOnly whether it was formatted as a metadata directory, which stores no shards
  * @param secretId names the cluster secret that encrypts its keys; empty if none is known to
- * @param exposed whether its file system also holds that secret or the decrypted keys
+ * @param exposed whether its drive also holds that secret or the decrypted keys
  */
 public record DiskEntry(
         int number,

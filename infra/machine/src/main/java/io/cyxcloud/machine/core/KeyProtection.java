@@ -31,7 +31,7 @@ public final class KeyProtection {
         String exposure =
                 exposed.isEmpty()
                         ? ""
-                        : "The cluster secret does not protect %s: the same file system holds the secret or the decrypted keys."
+                        : "The cluster secret does not protect %s: the same drive holds the secret or the decrypted keys."
                                 .formatted(list(exposed));
         if (disks.size() == 1) {
             return exposed.isEmpty()

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -78,13 +79,13 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
                         .toList());
     }
 
-    /** Names the file systems that hold the secret or the decrypted keys, as the roster does. */
-    public List<String> exposedFileSystems(RunDirectory run) throws IOException {
+    /** Matches the roster's file systems whose drive holds the secret or the decrypted keys. */
+    public Predicate<String> exposedFileSystems(RunDirectory run) throws IOException {
         List<String> names = new ArrayList<>();
         for (Path path : places(run.root())) {
             names.add(Mount.of(path.toAbsolutePath()).fileSystem());
         }
-        return names;
+        return disk -> names.stream().anyMatch(name -> Drives.SYSTEM.areShared(disk, name));
     }
 
     private List<Path> places(Path run) {
@@ -116,11 +117,11 @@ public record ClusterSecret(String current, String previous, List<Path> sources)
                 }
             }
             disks.mounts().stream()
-                    .filter(disk -> disk.fileSystem().equals(place.fileSystem()))
+                    .filter(disk -> Drives.SYSTEM.areShared(disk.fileSystem(), place.fileSystem()))
                     .findFirst()
                     .ifPresent(disk ->
                             warnings.add(
-                                    "%s shares a file system with %s, so that device also holds %s"
+                                    "%s shares a drive with %s, so that drive also holds %s"
                                             .formatted(disk.directory(), path, advice)));
         }
         if (!previous.isEmpty()) {

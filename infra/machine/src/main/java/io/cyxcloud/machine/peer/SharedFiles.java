@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ public final class SharedFiles {
     private final RunDirectory run;
     private final DiskSet disks;
     private final StoredKeys stored;
-    private final List<String> exposedFileSystems;
+    private final Predicate<String> exposedFileSystems;
     private final LocalCertificates certificates;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Set<Disk> keyless = ConcurrentHashMap.newKeySet();
@@ -167,7 +168,7 @@ public final class SharedFiles {
                                 entry ->
                                         entry.withSecretId(
                                                 stored.secretId(),
-                                                exposedFileSystems.contains(entry.fileSystem())));
+                                                exposedFileSystems.test(entry.fileSystem())));
             }
         }
         return next;

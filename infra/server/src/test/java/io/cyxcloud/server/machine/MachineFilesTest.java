@@ -53,7 +53,7 @@ class MachineFilesTest {
             assertThat(given.check(disks, home))
                     .singleElement()
                     .asString()
-                    .contains("shares a file system");
+                    .contains("shares a drive");
             assertThat(given.check(disks, Path.of("/proc"))).isEmpty();
         }
     }
