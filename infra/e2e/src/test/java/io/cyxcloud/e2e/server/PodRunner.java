@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class PodRunner implements AutoCloseable {
     private final Map<String, Pod> pods = new TreeMap<>();
     private final Set<Pod> started = new HashSet<>();
     private final Set<Pod> ready = new HashSet<>();
+    private final List<Path> mounts = new ArrayList<>();
     private final ControlPlane api;
     private final ContainerImage image;
     private final MachineNetwork network;
@@ -97,6 +99,7 @@ final class PodRunner implements AutoCloseable {
     @Override
     public void close() throws IOException {
         killAll();
+        Shell.script("for one; do umount $one; done", mounts.toArray());
     }
 
     private void reconcile() throws IOException, InterruptedException {
@@ -257,6 +260,10 @@ final class PodRunner implements AutoCloseable {
             return kept;
         }
         Files.createDirectories(fresh);
+        if (volume.has("secret")) { // in memory, so that it shares no file system with a disk
+            Shell.script("mount -t tmpfs tmpfs $1", fresh);
+            mounts.add(fresh);
+        }
         for (JsonNode map : volume.findValues("configMap")) {
             for (var file : api.get("configmap " + map.get("name")).get("data").properties()) {
                 Files.writeString(fresh.resolve(file.getKey()), file.getValue().asText());

@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -45,26 +46,33 @@ final class PeerSockets {
 
     private final @Nullable TlsFiles files;
     private final Predicate<String> isPinned;
+    private final Supplier<PeerSecret> secret;
     private @Nullable TlsSnapshot loaded;
 
-    private PeerSockets(@Nullable TlsFiles files, Predicate<String> isPinned) {
+    private PeerSockets(
+            @Nullable TlsFiles files, Predicate<String> isPinned, Supplier<PeerSecret> secret) {
+        this.secret = secret;
         this.files = files;
         this.isPinned = isPinned;
     }
 
     /** Uses a certificate. Its files are read at the first connection and after each change. */
-    static PeerSockets of(TlsFiles files) {
-        return new PeerSockets(files, _ -> false);
+    static PeerSockets of(TlsFiles files, Supplier<PeerSecret> secret) {
+        return new PeerSockets(files, _ -> false, secret);
     }
 
     /** Connects without a certificate, to servers whose CA has this SHA-256. */
-    static PeerSockets pinned(String fingerprint) {
-        return new PeerSockets(null, fingerprint::equals);
+    static PeerSockets pinned(String fingerprint, PeerSecret secret) {
+        return new PeerSockets(null, fingerprint::equals, () -> secret);
     }
 
     /** Connects to a server of any cluster. Send it no secret, and authenticate its response. */
     static PeerSockets unverified() {
-        return new PeerSockets(null, _ -> true);
+        return new PeerSockets(null, _ -> true, () -> PeerSecret.NONE);
+    }
+
+    PeerSecret secret() {
+        return secret.get();
     }
 
     static PeerIdentity identityOf(int machine) {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.peer.core.Ledger;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -63,7 +64,6 @@ class JoinerTest {
         var replay =
                 new PeerCall.JoinRequest(
                         JoinToken.parse(token).secret(),
-                        "",
                         new SharedState.Applicant(joined.id(), "10.0.0.1", joined.ports(), 1),
                         RulesRange.SUPPORTED);
         assertThatThrownBy(() -> call(anonymous(token), second, PeerCall.JOIN, replay))
@@ -96,6 +96,16 @@ class JoinerTest {
         assertThat(apply(derive(first, first, id), first, id).roster().members())
                 .extracting(MachineEntry::number)
                 .containsExactly(1, 2, 4);
+    }
+
+    @Test
+    void theJoinSecretDoesNotReplaceTheClusterSecret() throws Exception {
+        TestMachine first = withJoinSecret("a");
+        first.secret = new ClusterSecret("s".repeat(32), "", List.of());
+        TestMachine second = withJoinSecret("a", first.found().address);
+        assertThatThrownBy(() -> second.join("peers")).hasMessageContaining("no cluster secret");
+        second.secret = first.secret;
+        assertThat(second.join("peers").keys()).isEqualTo(first.keys());
     }
 
     @Test
@@ -282,7 +292,7 @@ class JoinerTest {
                 anonymous(token.text()),
                 sponsor,
                 PeerCall.JOIN,
-                new PeerCall.JoinRequest(token.secret(), "", applicant, RulesRange.SUPPORTED));
+                new PeerCall.JoinRequest(token.secret(), applicant, RulesRange.SUPPORTED));
     }
 
     private static String through(TestMachine sponsor, String text) {
@@ -296,11 +306,12 @@ class JoinerTest {
     }
 
     private static PeerClient anonymous(String token) {
-        return new PeerClient(PeerSockets.pinned(JoinToken.parse(token).fingerprint()));
+        return new PeerClient(
+                PeerSockets.pinned(JoinToken.parse(token).fingerprint(), PeerSecret.NONE));
     }
 
     private static PeerClient client(TlsFiles files) {
-        return new PeerClient(PeerSockets.of(files));
+        return new PeerClient(PeerSockets.of(files, () -> PeerSecret.NONE));
     }
 
     private static <Q, R> R call(PeerClient client, TestMachine to, PeerCall<Q, R> call, Q request)
