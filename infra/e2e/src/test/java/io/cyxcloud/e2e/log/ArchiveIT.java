@@ -106,6 +106,7 @@ class ArchiveIT {
     private static final String SECRET = "confidential";
     private static final byte[] KEY = {1};
     private static final BucketId BUCKET = new BucketId(new UUID(2, 2));
+    private static final Duration WAIT = Duration.ofDays(1);
     private static final Duration RETENTION = Duration.ofMillis(1);
 
     /** More than one file holds. */
@@ -141,14 +142,16 @@ class ArchiveIT {
         long end = COMMIT_COUNT + 1;
 
         // The writer dies after its first file, and its successor continues from there.
-        var dying = new ArchiveWriter(kafka, new FailingAfterCreate(store(), new AtomicInteger()));
+        var dying =
+                new ArchiveWriter(
+                        kafka, new FailingAfterCreate(store(), new AtomicInteger()), WAIT);
         assertThatThrownBy(() -> dying.archive(Map.of(events, end))).hasMessage("killed");
         assertThat(store().list("")).hasSize(1);
         assertThat(writer().archive(Map.of(events, end)))
                 .containsEntry(events, end)
                 .containsEntry(first(Topics.IDENTITY_EVENTS), 0L);
         var unchanged = new FailingAfterCreate(store(), new AtomicInteger());
-        var next = new ArchiveWriter(kafka, unchanged);
+        var next = new ArchiveWriter(kafka, unchanged, WAIT);
         assertThat(next.archive(Map.of(events, end))).containsEntry(events, end);
         assertThat(unchanged.listings().getAndSet(0)).isPositive();
         assertThat(next.archive(Map.of(events, end))).containsEntry(events, end);
@@ -385,12 +388,22 @@ class ArchiveIT {
     }
 
     @Test
+    void aFewRecordsWaitOnlyForALimitedTime() throws Exception {
+        TopicPartition quiet = first(Topics.REPAIR_COMMANDS);
+        appendForeign(quiet);
+        Map<TopicPartition, Long> ends = Map.of(quiet, 1L);
+        assertThat(writer().archive(ends)).containsEntry(quiet, 0L);
+        var impatient = new ArchiveWriter(kafka, store(), Duration.ofMillis(1));
+        assertThat(impatient.archive(ends)).containsEntry(quiet, 1L);
+    }
+
+    @Test
     void aNewGenerationIsArchivedAgainFromTheBeginningOfItsLog() throws Exception {
         TopicPartition second = new TopicPartition(Topics.NOTIFICATIONS.name(), 1);
         for (int i = 0; i < 10; i++) {
             log.append(Topics.NOTIFICATIONS, 1, KEY, notification(i)).join();
         }
-        var eager = new ArchiveWriter(kafka, store(), 1);
+        var eager = new ArchiveWriter(kafka, store(), Duration.ZERO);
         assertThat(eager.archive(Map.of(second, 10L))).containsEntry(second, 10L);
         truncate(second, 4);
 
@@ -450,7 +463,7 @@ class ArchiveIT {
     }
 
     private ArchiveWriter writer() {
-        return new ArchiveWriter(kafka, store());
+        return new ArchiveWriter(kafka, store(), WAIT);
     }
 
     private KafkaAccess history() {

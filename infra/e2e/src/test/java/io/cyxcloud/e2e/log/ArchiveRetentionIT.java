@@ -139,7 +139,7 @@ class ArchiveRetentionIT {
                                     SMALL.stream()
                                             .map(topic -> new TopicPartition(topic.name(), 0))
                                             .toList());
-            assertThat(new ArchiveWriter(context.kafka(), files, 1).archive(ends))
+            assertThat(new ArchiveWriter(context.kafka(), files, Duration.ZERO).archive(ends))
                     .containsAllEntriesOf(ends);
             for (var end : ends.entrySet()) {
                 admin.deleteRecords(

@@ -152,7 +152,8 @@ class ProjectionBaselineIT {
     }
 
     private void expireAll() throws Exception {
-        assertThat(new ArchiveWriter(kafka, store, 1).archive(ends)).containsAllEntriesOf(ends);
+        assertThat(new ArchiveWriter(kafka, store, Duration.ZERO).archive(ends))
+                .containsAllEntriesOf(ends);
         Map<TopicPartition, RecordsToDelete> truncated = new HashMap<>();
         ends.forEach((of, end) -> truncated.put(of, RecordsToDelete.beforeOffset(end)));
         try (Admin admin = Admin.create(kafka.with(Map.of()))) {

@@ -41,7 +41,7 @@ public final class ArchiveWriter {
 
     private final KafkaAccess kafka;
     private final FileArchive files;
-    private final int offsetsMin;
+    private final Duration waitMax;
 
     /** The archive's ends by generation and directory. A listing grows with the cluster's age. */
     private final Map<String, OptionalLong> knownEnds = new ConcurrentHashMap<>();
@@ -50,16 +50,12 @@ public final class ArchiveWriter {
      * Creates a writer.
      *
      * @param root the store in which the archive has its directory
+     * @param waitMax how long a short range waits, by the timestamp of its first record
      */
-    public ArchiveWriter(KafkaAccess kafka, BackupStore root) {
-        this(kafka, root, OFFSETS_MIN);
-    }
-
-    /** Creates a writer for which only ranges of fewer than {@code offsetsMin} offsets wait. */
-    public ArchiveWriter(KafkaAccess kafka, BackupStore root, int offsetsMin) {
+    public ArchiveWriter(KafkaAccess kafka, BackupStore root, Duration waitMax) {
         this.kafka = kafka;
         this.files = new FileArchive(root);
-        this.offsetsMin = offsetsMin;
+        this.waitMax = waitMax;
     }
 
     /**
@@ -135,7 +131,7 @@ public final class ArchiveWriter {
                 knownEnds.put(key, done);
             }
             long from = Math.max(start, done.orElse(0));
-            if (end - from < (segment.isSensitive() ? 1 : Math.max(1, offsetsMin))) {
+            if (end <= from || (end - from < OFFSETS_MIN && mayWait(partition, from))) {
                 return from;
             }
             if (done.isPresent() && done.getAsLong() < start) {
@@ -160,6 +156,16 @@ public final class ArchiveWriter {
                 from = next;
             }
             return from;
+        }
+
+        private boolean mayWait(TopicPartition partition, long from) {
+            if (segment.isSensitive() || waitMax.isZero()) {
+                return false;
+            }
+            var _ = cursor.open(partition);
+            var first = cursor.from(from);
+            return first == null
+                    || System.currentTimeMillis() - first.timestamp() < waitMax.toMillis();
         }
 
         /** Adds records to the segment, and returns the offset before which it has all of them. */

@@ -98,7 +98,10 @@ final class CheckpointCycle {
                         new LogBackup(context.files().diskFiles(), backup.id()),
                         context.config().checkpointEvery());
         this.archive =
-                new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
+                new ArchiveWriter(
+                        context.kafka(),
+                        new ObservedStore(context.files(), progress),
+                        Duration.ofMillis(context.schedule().archiveWaitMs()));
         this.expiry =
                 new ArchiveExpiry(
                         new ObservedStore(context.files(), progress),

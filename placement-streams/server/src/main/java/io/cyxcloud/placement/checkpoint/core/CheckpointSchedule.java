@@ -19,6 +19,9 @@ public record CheckpointSchedule(long intervalMs, long logBytesMax) {
     /** A store restores this many changelog records in a few seconds. */
     private static final long CHANGELOG_RECORDS_MIN = 1_000_000;
 
+    private static final int WAITING_SEGMENTS_MAX = 16;
+    private static final long ARCHIVE_WAIT_MS_MIN = 10 * 60_000;
+
     /** Why a checkpoint is due. */
     public enum Reason {
         /** The steps reach back neither to a checkpoint nor to the origin of the log. */
@@ -63,6 +66,14 @@ public record CheckpointSchedule(long intervalMs, long logBytesMax) {
     /** Returns the age at which a broker closes a segment. Only closed segments are deleted. */
     public long segmentMs() {
         return Math.max(SEGMENT_MS_MIN, intervalMs / 2);
+    }
+
+    /**
+     * Returns how long a few records may wait for a larger archive file. In a quiet partition, each
+     * holds a segment of its own meanwhile, and with it a file descriptor of every broker.
+     */
+    public long archiveWaitMs() {
+        return Math.max(ARCHIVE_WAIT_MS_MIN, WAITING_SEGMENTS_MAX * segmentMs());
     }
 
     /**
