@@ -45,7 +45,10 @@ final class ArchiveCycle {
         this.expiry = expiry;
         this.progress = progress;
         this.archive =
-                new ArchiveWriter(context.kafka(), new ObservedStore(context.files(), progress));
+                new ArchiveWriter(
+                        context.kafka(),
+                        new ObservedStore(context.files(), progress),
+                        Duration.ofMillis(context.schedule().archiveWaitMs()));
     }
 
     /** Returns the offsets that the archive had reached after this leader's last write. */
