@@ -21,7 +21,7 @@ class PodScriptTest {
             curl() { echo "$RESPONSE"; }; export -f curl
             printf '#!/bin/sh\\necho "$@"' >$1/cyxcloud; chmod +x $1/cyxcloud; touch $1/token
             export PATH=$1:$PATH SERVICE_ACCOUNT_DIRECTORY=$1 POD_NAME=$2 RESPONSE=$3
-            KUBERNETES_SERVICE_HOST=api KUBERNETES_SERVICE_PORT=443 ../dist/deploy/container/pod $4 url $1/disk
+            KUBERNETES_SERVICE_HOST=api KUBERNETES_SERVICE_PORT=443 ../dist/deploy/container/pod $4 url $1/disk --peer=peers
             """;
     private static final String JOINS = "server --join peers /";
 
@@ -37,6 +37,7 @@ class PodScriptTest {
         Files.createDirectories(disk.resolve("lost+found"));
         assertThat(run("cyx-10", "200", "start")).contains(JOINS);
         assertThat(run("cyx-0", "422", "start")).contains(JOINS);
+        assertThat(run("cyx-0", "1", "start")).as("a peer has accepted").contains(JOINS);
         for (String status : List.of("000", "403", "404", "500")) {
             assertThatThrownBy(() -> run("cyx-0", status, "start"))
                     .hasMessageContaining("cannot tell");
