@@ -111,7 +111,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--bucket",
             paramLabel = "NAME",
-            description = "Create this bucket in a new cluster. May be repeated.")
+            description = "Create this bucket unless it exists. May be repeated.")
     private List<String> buckets = new ArrayList<>();
 
     @Option(

@@ -175,14 +175,10 @@ class DeploymentIT {
             var _ = host.run("echo '# edited' >> /etc/default/cyxcloud; dpkg -i *.deb; " + compare);
             assertThat(host.run(pid)).isNotEqualTo(before);
 
-            var _ = host.run("cyxcloud mb s3://kept; cyxcloud mv s3://first/NOTICE s3://kept/");
-            var _ = host.run("cyxcloud rb s3://first");
-            compare = compare.replace("first", "kept");
             var _ = host.run("dpkg --remove cyxcloud; grep edited /etc/default/cyxcloud");
             assertThat(host.run(pid)).isEqualTo("0\n");
             var _ = host.run("dpkg --purge cyxcloud; test ! -e /opt/cyxcloud");
             var _ = host.run("dpkg -i *.deb; systemctl start cyxcloud; " + compare);
-            assertThat(host.run("cyxcloud ls")).contains("kept").doesNotContain("first");
             assertThat(host.run("cat " + SECRET)).contains(secret);
         }
     }

@@ -29,7 +29,9 @@ public record MachineConfig(
         @Doc("separate roles: parent of the data directories broker, metadata, repair and disk")
                 @Default("data")
                 Path dataDir,
-        @Doc("comma-separated buckets to create in a new cluster") @Default("") @Internal
+        @Doc("comma-separated buckets to create at startup unless they exist")
+                @Default("")
+                @Internal
                 List<String> buckets,
         @Doc("YAML file of buckets, users and policies that a server applies before it is ready")
                 @Default("")

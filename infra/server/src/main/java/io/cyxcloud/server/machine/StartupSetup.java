@@ -27,15 +27,12 @@ import java.util.function.Consumer;
  * Applies {@code --init} and {@code --bucket} as root, and keeps the machine unready until then. A
  * failure stops only the start that founds a cluster, because stored data must stay available. Used
  * by the starting thread.
- *
- * @param withBuckets for the founding start only, so that a deleted bucket stays deleted
  */
-record StartupSetup(Setup file, Setup withBuckets) {
+record StartupSetup(Setup setup) {
     /** Joins move the log and the folds several times, and one attempt can wait for a minute. */
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(5);
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-    private static final String SKIPPED = "Skipped, because --bucket is for a new cluster: ";
 
     /** Returns empty if neither option is given. Throws {@link OperatorException} for a bad one. */
     static Optional<StartupSetup> read(MachineConfig config, Map<String, String> environment) {
@@ -46,7 +43,7 @@ record StartupSetup(Setup file, Setup withBuckets) {
                 config.init().isEmpty()
                         ? Setup.EMPTY
                         : Setup.read(Path.of(config.init()), environment);
-        return Optional.of(new StartupSetup(file, file.withBuckets(config.buckets())));
+        return Optional.of(new StartupSetup(file.withBuckets(config.buckets())));
     }
 
     /** Needs a running gateway, and a configuration with an operator's certificate. */
@@ -64,17 +61,10 @@ record StartupSetup(Setup file, Setup withBuckets) {
             run(
                     () -> {
                         var _ =
-                                (isFounding ? withBuckets : file)
-                                        .apply(
-                                                clients,
-                                                false,
-                                                change -> report.accept("Setup: " + change));
-                        if (!isFounding) {
-                            Setup.EMPTY
-                                    .withBuckets(config.machine().buckets())
-                                    .preview(clients, false)
-                                    .forEach(change -> report.accept(SKIPPED + change));
-                        }
+                                setup.apply(
+                                        clients,
+                                        false,
+                                        change -> report.accept("Setup: " + change));
                         if (!config.machine()
                                 .init()
                                 .isEmpty()) { // Gateways read the keys from the events.
