@@ -51,7 +51,7 @@ final class DiskScanner {
     /** A drain may wait for a retired copy whose deletion was lost, which a scan repeats. */
     private static final int STALLED_REPORTS_MAX = 15;
 
-    /** The last value of a drain's counter, and how often it was reported. */
+    /** The last value of a drain's counter, and how often it was reported since the last scan. */
     private record Progress(Sum left, int reportCount) {}
 
     /** The running count of a scan that started at the first stream. */
@@ -131,7 +131,9 @@ final class DiskScanner {
     void step(ChunkDecider decider, ChunkOutputs outputs) {
         if (--stepsToCount <= 0) {
             stepsToCount = STEPS_BETWEEN_COUNTS;
-            row.draining().forEach(disk -> reportDrain(disk, outputs));
+            // Repeated scans would otherwise take turns for ever, and starve that of a failed disk.
+            boolean mayRepeat = scans.isEmpty();
+            row.draining().forEach(disk -> reportDrain(disk, mayRepeat, outputs));
         }
         budget = chunksPerStepMax;
         for (Map.Entry<DiskId, ScanCursorRow> scan : List.copyOf(scans.entrySet())) {
@@ -141,7 +143,7 @@ final class DiskScanner {
         }
     }
 
-    private void reportDrain(DiskId disk, ChunkOutputs outputs) {
+    private void reportDrain(DiskId disk, boolean mayRepeat, ChunkOutputs outputs) {
         Progress last = progress.get(disk);
         if (last == null && scans.containsKey(disk)) {
             return; // The first scan is still raising the counter.
@@ -152,8 +154,9 @@ final class DiskScanner {
         if (left.count() > 0) {
             outputs.addDrainProgress(disk, row.epoch(), left.count(), left.bytes());
         }
-        boolean needsScan = left.count() <= 0 || reportCount % STALLED_REPORTS_MAX == 0;
-        if (needsScan && scans.putIfAbsent(disk, ScanCursorRow.START) == null) {
+        if (mayRepeat && (left.count() <= 0 || reportCount >= STALLED_REPORTS_MAX)) {
+            progress.put(disk, new Progress(left, 0));
+            scans.put(disk, ScanCursorRow.START);
             startCount(disk);
         }
     }

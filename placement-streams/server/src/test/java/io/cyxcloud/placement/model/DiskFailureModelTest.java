@@ -219,6 +219,20 @@ class DiskFailureModelTest {
         }
     }
 
+    @Test
+    void drainedDisksDoNotStarveTheScanOfAFailedOne() {
+        random = new Random(1);
+        nowMs = 1_000_000;
+        IntStream.rangeClosed(1, 150).forEach(this::place);
+        FoldTask task = task(served);
+        task.drain();
+
+        List<DiskId> drained = List.of(disk(0), disk(1), disk(2));
+        streams.append(new DisksDown(1, List.of(disk(8)), nowMs, drained, members), nowMs);
+
+        settle(task);
+    }
+
     private void run(String hint) {
         placements = new TopicLog<>(Topics.PLACEMENTS, 0);
         shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
