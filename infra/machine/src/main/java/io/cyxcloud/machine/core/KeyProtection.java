@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Derives from a roster which cluster secrets protect the keys on the member disks. */
+/** Derives from a roster which cluster secrets protect the keys on the disks. */
 public final class KeyProtection {
     private static final int NAMES_SHOWN_MAX = 8;
 
@@ -17,7 +17,10 @@ public final class KeyProtection {
         Map<String, List<String>> disks = new TreeMap<>();
         List<String> exposed = new ArrayList<>();
         for (MachineEntry machine : roster.members()) {
-            for (DiskEntry disk : machine.memberDisks()) {
+            for (DiskEntry disk : machine.disks()) {
+                if (disk.state() == DiskState.RETIRED) {
+                    continue; // A replaced disk counts: it has the keys, and may return.
+                }
                 disks.computeIfAbsent(disk.secretId(), _ -> new ArrayList<>())
                         .add(machine.nameOf(disk).toString());
                 if (disk.exposed()) {

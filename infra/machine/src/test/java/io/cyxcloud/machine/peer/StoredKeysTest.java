@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.KeyProtection;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.Roster;
@@ -233,6 +234,18 @@ class StoredKeysTest {
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining(reason);
         assertThat(disks()).isEqualTo(before);
+    }
+
+    @Test
+    void aReplacedDiskIsReportedAsUnencryptedUntilItIsRemoved() throws IOException {
+        machine.found().close();
+        Files.move(machine.disk(2), machine.disk(3));
+        Files.createDirectory(machine.disk(2));
+        var _ = with(OLD, "none").restart();
+        assertThat(protection()).contains("unencrypted keys on m1-d2;");
+        machine.store()
+                .updateSelf(self -> self.withDisk(2, disk -> disk.withState(DiskState.RETIRED)));
+        assertThat(protection()).doesNotContain("m1-d2");
     }
 
     private String protection() {
