@@ -57,18 +57,25 @@ public record RunDirectory(Path root) {
      */
     public static RunDirectory create(Map<String, String> environment, UUID machineId)
             throws IOException {
-        Path base = bases(environment).getFirst();
-        Files.createDirectories(base, PRIVATE);
-        if (!isOwn(base)) {
+        var run = new RunDirectory(bases(environment).getFirst().resolve(machineId.toString()));
+        run.claim();
+        return run;
+    }
+
+    /**
+     * Creates the directory if it is missing. Throws like {@link #create}: after a deletion, any
+     * user can take its path.
+     */
+    public void claim() throws IOException {
+        Path base = root.resolveSibling("");
+        if (!isOwn(base) && !isOwn(Files.createDirectories(base, PRIVATE))) {
             throw new OperatorException(
                     ("%s would hold the cluster's keys, but is a link, belongs to another user or is"
                                     + " writable by others. Remove it, or set RUNTIME_DIRECTORY to a"
                                     + " private directory")
                             .formatted(base));
         }
-        RunDirectory run = new RunDirectory(base.resolve(machineId.toString()));
-        Files.createDirectories(run.shared(), PRIVATE);
-        return run;
+        Files.createDirectories(shared(), PRIVATE);
     }
 
     /** Returns the run directories that this user can read, including those of stopped servers. */

@@ -336,6 +336,7 @@ public final class SharedFiles {
     }
 
     private void writeRunDirectory(Ledger next) throws IOException {
+        run.claim();
         stored.writeLedger(run.shared(), next);
         write(run.shared(), Map.of(PeerSecret.FILE, CheckedJson.encode(peerSecret())));
         write(run.shared(), next.committed().state().files());

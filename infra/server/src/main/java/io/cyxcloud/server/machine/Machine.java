@@ -95,6 +95,7 @@ public final class Machine implements AutoCloseable {
     private volatile boolean isStarted;
     private volatile BooleanSupplier lacksQuorum = () -> false;
     private int disklessRounds;
+    private volatile List<String> runProblems = List.of();
     private volatile Supplier<List<String>> linkProblems = List::of;
     private volatile Supplier<List<String>> warnings = List::of;
 
@@ -388,6 +389,7 @@ public final class Machine implements AutoCloseable {
 
             replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
+        findings.addAll(runProblems);
         findings.addAll(linkProblems.get());
         findings.addAll(warnings.get());
         return findings;
@@ -478,15 +480,35 @@ public final class Machine implements AutoCloseable {
             onFailure.accept("no disk works: " + String.join("; ", files.disks().problems()));
         }
         // A logout or a cleaner of temporary files can delete the run directory.
-        if (!Files.exists(files.run().serverFile()) || !Files.exists(files.run().keyFile())) {
-            try {
-                var _ = RunDirectory.create(options.environment(), self().id());
+        try {
+            if (claimRunDirectory()
+                    && !(runProblems.isEmpty()
+                            && Files.exists(files.run().serverFile())
+                            && Files.exists(files.run().keyFile()))) {
                 files.shared().restoreRunDirectory();
                 files.roster().copyToRunDirectory();
                 announce();
-            } catch (IOException | OperatorException e) {
-                LOG.debug("cannot restore {}", files.run().root(), e);
+                runProblems = List.of();
             }
+        } catch (IOException | OperatorException e) {
+            if (runProblems.isEmpty()) {
+                runProblems =
+                        List.of(
+                                "%s cannot restore its run directory (%s). Restart it with another RUNTIME_DIRECTORY"
+                                        .formatted(self().name(), e));
+                runProblems.forEach(LOG::warn);
+            }
+        }
+    }
+
+    /** Stops the machine if the roles would load another user's keys and certificates. */
+    private boolean claimRunDirectory() throws IOException {
+        try {
+            files.run().claim();
+            return true;
+        } catch (OperatorException e) {
+            onFailure.accept(String.valueOf(e.getMessage()));
+            return false;
         }
     }
 

@@ -260,9 +260,10 @@ record MachineFiles(
     @Override
     public void close() {
         try (disks) {
+            run.claim(); // Another user's link could lead to a disk.
             Files.deleteIfExists(run.serverFile());
             DirectoryTree.delete(run.shared());
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException | OperatorException e) {
             LOG.warn("failed to empty {}: {}", run.root(), e.toString());
         }
     }

@@ -78,6 +78,25 @@ class MachineFilesTest {
     }
 
     @Test
+    void aRunDirectoryThatWasTakenOverIsNeitherWrittenNorEmptied(@TempDir Path home)
+            throws IOException {
+        Path bait;
+        try (MachineFiles files = TestFiles.open(home, "a")) {
+            DirectoryTree.delete(home.resolve("run"));
+            files.shared().restoreRunDirectory();
+            assertThat(files.run().keyFile()).exists();
+
+            DirectoryTree.delete(home.resolve("run"));
+            Files.createSymbolicLink(home.resolve("run"), Files.createDirectory(home.resolve("x")));
+            bait = TestFiles.write(files.run().shared().resolve("bait"), "");
+            assertThatThrownBy(files.shared()::restoreRunDirectory)
+                    .hasMessageContaining("another user");
+            assertThat(files.run().keyFile()).doesNotExist();
+        }
+        assertThat(bait).exists();
+    }
+
+    @Test
     void theInternalPortsCannotChange(@TempDir Path home) throws IOException {
         TestFiles.open(home, "a").close();
         Path roster = home.resolve("a/cluster/roster.json");
