@@ -75,7 +75,9 @@ public record RunDirectory(Path root) {
                                     + " private directory")
                             .formatted(base));
         }
-        Files.createDirectories(shared(), PRIVATE);
+        if (!Files.isDirectory(shared())) {
+            Files.createDirectories(shared(), PRIVATE);
+        }
     }
 
     /** Returns the run directories that this user can read, including those of stopped servers. */
@@ -238,7 +240,10 @@ public record RunDirectory(Path root) {
         if (!session.isEmpty() && isOwn(Path.of(session))) {
             bases.add(Path.of(session, "cyxcloud"));
         }
-        temporaryDirectories().forEach(parent -> bases.add(parent.resolve("cyxcloud-" + userId())));
+        // At a logout, systemd deletes a user's files in /dev/shm. Anyone could then take the path.
+        boolean isSwept = userId() != ROOT_USER && Files.exists(Path.of("/run/systemd/system"));
+        (isSwept ? temporaryDirectories().reversed() : temporaryDirectories())
+                .forEach(parent -> bases.add(parent.resolve("cyxcloud-" + userId())));
         return bases;
     }
 
