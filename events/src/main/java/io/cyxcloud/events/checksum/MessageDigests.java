@@ -1,11 +1,14 @@
 package io.cyxcloud.events.checksum;
 
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
-/** Creates the JDK's message digests, without their checked exception. */
+/** The JDK's message digests and HMACs, without their checked exceptions. */
 public final class MessageDigests {
     private MessageDigests() {}
 
@@ -27,6 +30,21 @@ public final class MessageDigests {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public static byte[] hmacSha256(byte[] key, byte[] message) {
+        return hmac("HmacSHA256", key, message);
+    }
+
+    /** Computes an HMAC (RFC 2104) that every JDK provides. The key must not be empty. */
+    public static byte[] hmac(String algorithm, byte[] key, byte[] message) {
+        try {
+            Mac mac = Mac.getInstance(algorithm);
+            mac.init(new SecretKeySpec(key, algorithm));
+            return mac.doFinal(message);
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }

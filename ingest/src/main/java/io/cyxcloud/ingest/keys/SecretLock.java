@@ -52,13 +52,8 @@ public final class SecretLock {
 
     /** Returns the HMAC-SHA-256 of a text. The key and the result are in hex. */
     public static String hmac(String key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(HexFormat.of().parseHex(key), mac.getAlgorithm()));
-            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        HexFormat hex = HexFormat.of();
+        return hex.formatHex(MessageDigests.hmacSha256(hex.parseHex(key), text.getBytes(UTF_8)));
     }
 
     /** Returns a random nonce, the ciphertext and its tag, in Base64. */

@@ -115,12 +115,6 @@ final class RequestSigner {
     }
 
     private static byte[] hmac(SecretKeySpec key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(key);
-            return mac.doFinal(text.getBytes(UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JVM has HmacSHA256", e);
-        }
+        return MessageDigests.hmacSha256(key.getEncoded(), text.getBytes(UTF_8));
     }
 }

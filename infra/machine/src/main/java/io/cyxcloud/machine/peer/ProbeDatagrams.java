@@ -1,10 +1,12 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.machine.peer.core.Connectivity;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,6 @@ import javax.crypto.spec.SecretKeySpec;
  * so a datagram is valid on one link until either end restarts. Thread-safe.
  */
 final class ProbeDatagrams {
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int CONTENT_BYTES = Integer.BYTES + Long.BYTES;
     static final int SIZE_BYTES = CONTENT_BYTES + 32;
 
@@ -66,13 +67,7 @@ final class ProbeDatagrams {
 
     private static byte[] sign(String key, int sender, long sequence) {
         ByteBuffer datagram = ByteBuffer.allocate(SIZE_BYTES).putInt(sender).putLong(sequence);
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.US_ASCII), ALGORITHM));
-            mac.update(datagram.array(), 0, CONTENT_BYTES);
-            return datagram.put(mac.doFinal()).array();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
-        }
+        byte[] content = Arrays.copyOf(datagram.array(), CONTENT_BYTES);
+        return datagram.put(MessageDigests.hmacSha256(key.getBytes(StandardCharsets.US_ASCII), content)).array();
     }
 }

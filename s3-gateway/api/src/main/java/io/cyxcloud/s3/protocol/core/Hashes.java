@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.protocol.core;
 
+import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -20,22 +21,12 @@ public final class Hashes {
     }
 
     public static byte[] hmacSha256(byte[] key, String text) {
-        return hmac("HmacSHA256", key, text);
+        return MessageDigests.hmacSha256(key, HeaderText.bytes(text));
     }
 
     /** Computes the HMAC that Signature Version 2 uses. */
     public static byte[] hmacSha1(String key, String text) {
-        return hmac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), text);
-    }
-
-    private static byte[] hmac(String algorithm, byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance(algorithm);
-            mac.init(new SecretKeySpec(key, algorithm));
-            return mac.doFinal(HeaderText.bytes(text));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JDK provides these algorithms
-        }
+        return MessageDigests.hmac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), HeaderText.bytes(text));
     }
 
     /** Compares two strings in time that does not depend on where they differ. */
