@@ -289,8 +289,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 new MachineOptions(
                         settings, forShards, forMetadata, "", "", false, System.getenv());
 
-        Process cleaner = RunDirectory.create(System.getenv(), first.id()).deleteKeysOnExit();
         try (Machine machine = Machine.open(options, this::progress, this::progress)) {
+            machine.deleteKeysOnExit();
 
             recovery.check(machine.roster(), copies, self.number());
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
@@ -304,8 +304,6 @@ public final class RecoverCommand implements Callable<Integer> {
                 machine.finishRecovery();
                 progress("Next: start 'cyxcloud server' on every machine.");
             }
-        } finally {
-            cleaner.destroyForcibly(); // The keys are gone, or belong to a running server.
         }
     }
 

@@ -5,6 +5,7 @@ import io.cyxcloud.cli.options.ConfigOptions;
 import io.cyxcloud.cli.status.StatusCommand;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.warmup.KernelWarmup;
+import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -204,10 +205,11 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void run(Machine machine, String logFile, ShutdownSignal stop) throws Exception {
+        long diskCount = machine.self().memberDisks().stream().filter(disk -> disk.state() != DiskState.FAILED).count();
         report(
                 "Starting on %s. Details go to %s"
                         .formatted(
-                                Plural.of(machine.self().memberDisks().size(), "disk"), logFile));
+                                Plural.of(diskCount, "disk"), logFile));
         machine.diskProblems().forEach(ServerCommand::warn);
         KernelWarmup.postpone();
         try (var _ = StatusCommand.serve(machine)) {

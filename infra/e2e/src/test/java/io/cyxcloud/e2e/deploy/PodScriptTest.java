@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.ingest.error.IngestException;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskLabel;
 import io.cyxcloud.machine.disk.DiskSet;
 import java.io.IOException;
@@ -43,7 +44,7 @@ class PodScriptTest {
                     .hasMessageContaining("cannot tell");
         }
         String claimed = Files.readString(disk.resolve("cluster/machine-id")).strip();
-        try (DiskSet interrupted = DiskSet.open(List.of(disk), List.of())) {
+        try (DiskSet interrupted = DiskSet.open(List.of(disk), List.of(), ClusterSecret.NONE)) {
             assertThat(interrupted.reserveMachineId(List.of())).hasToString(claimed);
         }
         assertThat(run("cyx-0", "200", "start")).startsWith("server /");

@@ -7,6 +7,7 @@ import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.disk.RunDirectory;
@@ -40,7 +41,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         var identity =
                 new MachineIdentity(
                         known.cluster(), number, known.machine(number).orElseThrow().id());
-        DiskSet disks = DiskSet.open(directories, List.of());
+        DiskSet disks = DiskSet.open(directories, List.of(), ClusterSecret.NONE);
         if (disks.identity().isEmpty()) {
             var _ = disks.reserveMachineId(List.of());
         }

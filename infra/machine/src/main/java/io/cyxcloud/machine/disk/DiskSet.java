@@ -78,12 +78,6 @@ public final class DiskSet implements AutoCloseable {
         this.rosters = rosters;
     }
 
-    /** Opens the disks of a machine that has no cluster secret. */
-    public static DiskSet open(List<Path> directories, List<Path> metadataDirectories)
-            throws IOException {
-        return open(directories, metadataDirectories, ClusterSecret.NONE);
-    }
-
     /**
      * Validates all directories and locks the formatted ones. Nothing else is written.
      *

@@ -7,6 +7,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
@@ -98,7 +99,7 @@ class LogDirectoriesTest {
     }
 
     private DiskSet open() throws IOException {
-        return DiskSet.open(List.of(root.resolve("a"), root.resolve("b")), List.of());
+        return DiskSet.open(List.of(root.resolve("a"), root.resolve("b")), List.of(), ClusterSecret.NONE);
     }
 
     private RosterStore activate(DiskSet disks, MachineIdentity identity, Roster initial)

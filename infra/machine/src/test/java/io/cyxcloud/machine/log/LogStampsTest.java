@@ -8,6 +8,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogStampsTest {
     @Test
     void aRollbackShowsAndIsNotCoveredUp(@TempDir Path root) throws IOException {
-        try (DiskSet disks = DiskSet.open(List.of(root.resolve("a")), List.of())) {
+        try (DiskSet disks = DiskSet.open(List.of(root.resolve("a")), List.of(), ClusterSecret.NONE)) {
             var identity =
                     new MachineIdentity(UUID.randomUUID(), 1, disks.reserveMachineId(List.of()));
             Roster first =

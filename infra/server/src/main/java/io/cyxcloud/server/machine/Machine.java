@@ -287,6 +287,12 @@ public final class Machine implements AutoCloseable {
         startup.await(startLog(peers)::pending);
     }
 
+    /** Deletes the run directory's keys if the process ends before {@link #close}. */
+    public void deleteKeysOnExit() throws IOException {
+        // It ends before the disks are unlocked, after which the keys could be another server's.
+        var _ = parts.<AutoCloseable>add(files.run().deleteKeysOnExit()::destroyForcibly);
+    }
+
     /** Durably records that the log of {@link #startEmptyLog} is complete. */
     public void finishRecovery() throws IOException {
         Recovery.finish(files.disks().healthy());
