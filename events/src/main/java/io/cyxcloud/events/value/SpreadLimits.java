@@ -39,4 +39,9 @@ public record SpreadLimits(int datacenter, int rack, int machine) {
                 kind == FailureDomain.RACK ? limit : rack,
                 kind == FailureDomain.MACHINE ? limit : machine);
     }
+
+    /** Returns these limits, each raised to a number of shards if it is lower. */
+    public SpreadLimits atLeast(int limit) {
+        return new SpreadLimits(Math.max(datacenter, limit), Math.max(rack, limit), Math.max(machine, limit));
+    }
 }

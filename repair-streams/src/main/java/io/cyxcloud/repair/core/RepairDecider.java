@@ -77,17 +77,17 @@ public final class RepairDecider {
                 urgency == Urgency.MOVE
                         ? RepairTargets.ofMoving(chunk, survey, row.draining(), cluster)
                         : RepairTargets.ofMissing(chunk, survey, row.missing(), cluster);
-        List<ShardTarget> targets =
-                targetChooser.choose(
+        // Not during the grace period, or each reboot would move shards away and back.
+        if (urgency != Urgency.MOVE && graceEndMs <= nowMs && !targetChooser.hasEligibleDisk()) {
+            targetChooser.relaxLimits();
+        }
+        List<ShardTarget> targets = targetChooser.choose(
                         requested,
                         row.failedDisks(),
                         load.disksWithCapacity(urgency, survey, requested, cluster),
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
-            return targetChooser.choose(requested, row.failedDisks(), _ -> true, false).isEmpty()
-                    ? new Wait(
-                            IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
-                    : new Wait(IdleReason.DISK_BUDGET, nowMs + BUSY_RETRY_MS);
+            return targetChooser.hasEligibleDisk() ? new Wait(IdleReason.DISK_BUDGET, nowMs + BUSY_RETRY_MS) : new Wait(IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()));
         }
         return new Send(
                 RepairScheduled.of(

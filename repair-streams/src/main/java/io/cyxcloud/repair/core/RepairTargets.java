@@ -8,6 +8,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.FailureDomain;
+import io.cyxcloud.events.value.SpreadLimits;
 import io.cyxcloud.events.value.StorageClass;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -47,6 +48,7 @@ final class RepairTargets {
     /** One entry per counted shard. A disk with the only copies of two shards appears twice. */
     private final List<DiskInfo> counted = new ArrayList<>();
 
+    private SpreadLimits limits;
     private @Nullable List<DiskInfo> preferred;
 
     /**
@@ -66,6 +68,7 @@ final class RepairTargets {
         this.survey = survey;
         this.cluster = cluster;
         this.rules = survey.placementRules();
+        this.limits = cluster.limits(rules);
         List<ShardHolder> staying = new ArrayList<>();
         for (ShardHolder holder : survey.holders()) {
             boolean isMoving = isMove && isStored(holder) && requested.contains(holder.index());
@@ -94,6 +97,19 @@ final class RepairTargets {
     static RepairTargets ofMoving(
             ChunkId chunk, ChunkLayout survey, List<Integer> moving, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, moving, true, cluster);
+    }
+
+    /** Returns whether some disk may take a shard, now or when it is less busy. */
+    boolean hasEligibleDisk() {
+        return cluster.writableDisks().anyMatch(this::isFree);
+    }
+
+    /**
+     * Lets a failure domain hold as many shards as the chunk can lose. The usual limit is lower, so
+     * that a write has a quorum without the domain. The rebalancer restores it when it can.
+     */
+    void relaxLimits() {
+        limits = limits.atLeast(survey.scheme().family().lossesSurvived());
     }
 
     /** Returns the disks that store each index or, if there are none, the disks assigned to it. */
@@ -238,7 +254,7 @@ final class RepairTargets {
                 && !occupied.contains(disk.id())
                 && !excluded.contains(disk.id())
                 && rules.allows(disk.location().datacenter())
-                && cluster.limits(rules).admits(disk, counted);
+                && limits.admits(disk, counted);
     }
 
     private void occupy(DiskInfo disk) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.repair.core;
 
+import static io.cyxcloud.repair.core.RepairLimits.GRACE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
@@ -23,6 +24,7 @@ import io.cyxcloud.repair.core.balance.ClusterBalance;
 import io.cyxcloud.repair.core.balance.MoveRateLimiter;
 import io.cyxcloud.repair.core.balance.RebalanceDecider;
 import io.cyxcloud.repair.core.balance.RebalanceDecision;
+import io.cyxcloud.repair.row.RepairRow;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that repairs and moves keep an RS(2,2) chunk to one shard per machine on four machines. */
+/** Tests repairs and moves of an RS(2,2) chunk on four machines, whose limit is one shard each. */
 class MachineLimitTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final RedundancyScheme SCHEME = RedundancyScheme.reedSolomon(2, 2);
@@ -39,7 +41,7 @@ class MachineLimitTest {
     private static ClusterMap map(String failed) {
         return new ClusterMap(
                 1,
-                Stream.of("a1", "a2", "b1", "c1", "d1", "d2")
+                Stream.of("a1", "a2", "a3", "b1", "c1", "d1", "d2")
                         .map(id ->
                                 new DiskInfo(
                                         new DiskId(id),
@@ -52,7 +54,7 @@ class MachineLimitTest {
                         .toList());
     }
 
-    private static List<ShardTarget> targets(String failed) {
+    private static List<ShardTarget> targets(String failed, long ageMs) {
         List<String> disks = List.of("a1", "b1", "c1", "d1");
         List<ShardHolder> holders =
                 IntStream.range(0, 4)
@@ -60,18 +62,28 @@ class MachineLimitTest {
                                 new ShardHolder(
                                         i, new DiskId(disks.get(i)), true, ShardState.STORED))
                         .toList();
-        return RepairTargets.ofMissing(
-                        CHUNK,
-                        new ChunkLayout("STANDARD", SCHEME, 100, holders),
-                        List.of(3),
-                        RepairCluster.over(map(failed)))
-                .choose(List.of(3), List.of(), _ -> true, false);
+        List<Integer> missing = IntStream.range(0, 4).filter(i -> failed.contains(disks.get(i))).boxed().toList();
+        ChunkLayout layout = new ChunkLayout("STANDARD", SCHEME, 100, holders);
+        RepairDecision decision = new RepairDecider(RepairLimits.DEFAULT).decide(CHUNK,
+            RepairRow.of(missing, 4 - missing.size(), layout, 0, ageMs), RepairCluster.over(map(failed)),
+            new TaskRepairLoad(new RepairLoad(RepairBudget.DEFAULT)), ageMs);
+        return decision instanceof RepairDecision.Send(var command) ? command.targets() : List.of();
     }
 
     @Test
-    void aShardIsRebuiltOnlyOnAMachineBelowItsLimit() {
-        assertThat(targets("d1")).containsExactly(new ShardTarget(3, new DiskId("d2")));
-        assertThat(targets("d1 d2")).isEmpty();
+    void aShardIsRebuiltOnAMachineBelowItsLimit() {
+        assertThat(targets("d1", GRACE_MS)).containsExactly(new ShardTarget(3, new DiskId("d2")));
+    }
+
+    @Test
+    void aMachineExceedsItsLimitOnlyAfterTheGracePeriod() {
+        assertThat(targets("a3 d1 d2", GRACE_MS - 1)).isEmpty();
+        assertThat(targets("a3 d1 d2", GRACE_MS)).containsExactly(new ShardTarget(3, new DiskId("a2")));
+    }
+
+    @Test
+    void aMachineNeverGetsMoreShardsThanTheChunkCanLose() {
+        assertThat(targets("c1 d1 d2", GRACE_MS)).hasSize(1);
     }
 
     @Test
