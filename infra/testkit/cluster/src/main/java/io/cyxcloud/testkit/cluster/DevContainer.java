@@ -59,6 +59,9 @@ final class DevContainer {
                         .withCreateContainerCmdModifier(create ->
                                 requireNonNull(create.withUser(owner).getHostConfig())
                                         .withPidMode("host"))
+                        // The image's entry point gives up root, who may own the directories.
+                        .withCreateContainerCmdModifier(
+                                create -> create.withEntrypoint("/opt/cyxcloud/cyxcloud"))
                         .withCommand(
                                 "dev",
                                 "--data=" + directory,
