@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Metadata and the nodes start together. The gateway and the console follow once writes can use
  * every local disk. The other roles start after {@link #awaitWritable}, because a PUT does not need
- * them. An excluded machine runs only the roles that need no disk.
+ * them. An excluded machine stops metadata and repair, and its running nodes serve only reads.
  */
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
@@ -72,7 +72,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private volatile Optional<String> gatewayPending = Optional.empty();
     private volatile boolean hasRejoined;
     private volatile @Nullable Thread rebuildWait;
-    private boolean isExcluded;
+    private volatile boolean isExcluded;
     private volatile boolean closed;
     private boolean startsAll;
 
@@ -113,7 +113,10 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         if (isExcluded) {
             hasRejoined = false;
         }
-        List<Disk> healthy = isExcluded ? List.of() : disks.forShards();
+        List<Disk> healthy =
+                disks.forShards().stream()
+                        .filter(disk -> !isExcluded || isNodeRunning(disk))
+                        .toList();
         Optional<Disk> state =
                 stateDisk.choose(disks.healthy(), disks.forMetadata()).filter(_ -> !isExcluded);
         int standbys = plan.standbys();
@@ -313,7 +316,11 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .findFirst()
                         .map(old -> "%s is replacing %s".formatted(id, old.id())));
         return DiskRole.startOnLabelledDisk(
-                plan.disk(disk), context, disk.shards(), disks.directories().size());
+                plan.disk(disk),
+                context,
+                disk.shards(),
+                disks.directories().size(),
+                () -> isExcluded);
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */

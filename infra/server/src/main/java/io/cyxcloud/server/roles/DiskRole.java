@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Starts a storage node. */
 public final class DiskRole {
@@ -43,16 +44,29 @@ public final class DiskRole {
      * Starts the node of a server's disk, whose label vouches for the directory.
      *
      * @param diskCount the number of disks that share the process's budget
+     * @param isExcluded see {@link StorageNode#excludeWhile}
      */
     public static AutoCloseable startOnLabelledDisk(
-            CyxConfig config, ProcessContext context, Path directory, int diskCount)
+            CyxConfig config,
+            ProcessContext context,
+            Path directory,
+            int diskCount,
+            BooleanSupplier isExcluded)
             throws Exception {
         String id = config.disk().id();
         DataFormat.SHARDS.restore(directory);
         NodeIdentity.repair(directory, new DiskId(id));
         DataFormat.SHARDS.require(directory);
         return new StartAttempts(
-                        id, () -> start(config, context, List.of(directory), diskCount, true))
+                        id,
+                        () ->
+                                start(
+                                        config,
+                                        context,
+                                        List.of(directory),
+                                        diskCount,
+                                        true,
+                                        isExcluded))
                 .run(context.startup());
     }
 
@@ -69,7 +83,7 @@ public final class DiskRole {
         CloseableStack parts = new CloseableStack();
         try {
             parts.add(LogGuard.admit(context, directories));
-            parts.add(start(config, context, directories, directories.size(), false));
+            parts.add(start(config, context, directories, directories.size(), false, () -> false));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {
             parts.close();
@@ -82,7 +96,8 @@ public final class DiskRole {
             ProcessContext context,
             List<Path> directories,
             int diskCount,
-            boolean isLabelled)
+            boolean isLabelled,
+            BooleanSupplier isExcluded)
             throws IOException, InterruptedException {
         CyxConfig.Disk node = config.disk();
         MachineConfig machine = config.machine();
@@ -127,6 +142,7 @@ public final class DiskRole {
                                     context.localDisks(),
                                     context.traces().ofDisk(nodeConfig.id(), meters)));
             var _ = started.duplicateDetected().thenAccept(context::roleFailed);
+            started.excludeWhile(isExcluded);
             started.consumeCommands(context.kafka());
             parts.add(reconciliation(config, context, nodeConfig.id(), started));
             meters.watch(parts.add(context.meters()), started);

@@ -45,7 +45,8 @@ class MachineFilesTest {
                         Map.of(name, text + "2", "CREDENTIALS_DIRECTORY", home.toString()))) {
             assertThatThrownBy(() -> clusterSecret(invalid)).isInstanceOf(OperatorException.class);
         }
-        try (DiskSet disks = DiskSet.open(List.of(home.resolve("a")), List.of(), ClusterSecret.NONE)) {
+        try (DiskSet disks =
+                DiskSet.open(List.of(home.resolve("a")), List.of(), ClusterSecret.NONE)) {
             assertThatThrownBy(() -> onDisk.check(disks, home))
                     .hasMessageContaining("give away the cluster secret");
             assertThatThrownBy(() -> given.check(disks, home.resolve("a/run")))

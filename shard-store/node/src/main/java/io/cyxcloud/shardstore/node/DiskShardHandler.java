@@ -30,7 +30,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run
@@ -58,6 +60,7 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     private final LatencyWindow gatewayReads = new LatencyWindow();
     private final LatencyWindow gatewayWrites = new LatencyWindow();
     private final LongAdder gatewayReadBytes = new LongAdder();
+    private volatile BooleanSupplier isExcluded = () -> false;
 
     DiskShardHandler(DiskId self, NodeDisks disks, StorageNodeLimits limits, InstantSource clock) {
         this.self = self;
@@ -81,9 +84,10 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
     public CompletableFuture<Void> put(
             PeerIdentity from, ShardId id, ShardSlice shard, Bytes blake3) {
         ByteBuf payload = shard.blocks();
-        if (disks.isSaturated()) {
+        ShardException rejection = putRejection();
+        if (rejection != null) {
             payload.release();
-            return CompletableFuture.failedFuture(saturated());
+            return CompletableFuture.failedFuture(rejection);
         }
         if (disks.count() == 1) {
             return prioritize(from, disks.put(id, shard, blake3));
@@ -111,8 +115,9 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
 
     @Override
     public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
-        if (disks.isSaturated()) {
-            return new RejectedPut(saturated());
+        ShardException rejection = putRejection();
+        if (rejection != null) {
+            return new RejectedPut(rejection);
         }
         try {
             return prioritize(from, disks.upload(id, lengthBytesMax, readers));
@@ -149,8 +154,22 @@ final class DiskShardHandler implements ShardHandler, AutoCloseable {
         };
     }
 
-    private ShardException saturated() {
-        return busy("disk " + self + " has too many shard events waiting for the event log");
+    private @Nullable ShardException putRejection() {
+        if (isExcluded()) {
+            return new ShardException(
+                    ShardFailure.UNAVAILABLE, "the machine of disk " + self + " is excluded");
+        }
+        return disks.isSaturated()
+                ? busy("disk " + self + " has too many shard events waiting for the event log")
+                : null;
+    }
+
+    void excludeWhile(BooleanSupplier condition) {
+        isExcluded = condition;
+    }
+
+    boolean isExcluded() {
+        return isExcluded.getAsBoolean();
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -187,6 +188,16 @@ public final class StorageNode implements AutoCloseable {
         var _ = resources.add(new NodeCommandFeed(kafka, config.id(), this::execute));
     }
 
+    /**
+     * Rejects puts and sends no heartbeats while a condition holds, so that the disk counts as
+     * failed. Reads continue, because a chunk may have too few shards elsewhere.
+     *
+     * @param condition called on event loops, so it must not block
+     */
+    public void excludeWhile(BooleanSupplier condition) {
+        shards.excludeWhile(condition);
+    }
+
     void execute(DiskCommand command) {
         deletions.execute(command);
     }
@@ -232,11 +243,13 @@ public final class StorageNode implements AutoCloseable {
     }
 
     /**
-     * Returns the next heartbeat, or empty while the node is unreachable so that membership treats
-     * it as down.
+     * Returns the next heartbeat, or empty while the node is unreachable or excluded, so that
+     * membership treats it as down.
      */
     private Optional<Heartbeat> buildHeartbeat(long sequence) {
-        return listener.advertisedEndpoint().map(at -> buildHeartbeat(sequence, at));
+        return listener.advertisedEndpoint()
+                .filter(_ -> !shards.isExcluded())
+                .map(at -> buildHeartbeat(sequence, at));
     }
 
     private Heartbeat buildHeartbeat(long sequence, DiskEndpoint at) {

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -354,6 +355,30 @@ final class StorageNodeTest {
                     put(UNPUBLISHED_MAX);
                     assertThat(eventLog.events).contains(storedEvent(UNPUBLISHED_MAX));
                 });
+    }
+
+    @Test
+    void anExcludedNodeServesOnlyReads() throws IOException {
+        start();
+        put(1);
+        AtomicInteger checks = new AtomicInteger();
+        node.excludeWhile(() -> checks.incrementAndGet() > 0);
+        await().atMost(TIMEOUT).until(() -> checks.get() > 0);
+        int sentCount = eventLog.heartbeats.size();
+        int checkCount = checks.get();
+        await().atMost(TIMEOUT).until(() -> checks.get() > checkCount + 2);
+        assertThat(eventLog.heartbeats).hasSize(sentCount);
+
+        assertThat(read(GATEWAY, 1)).succeedsWithin(TIMEOUT);
+        assertThatThrownBy(() -> put(2)).hasMessageContaining("is excluded");
+        assertThatThrownBy(
+                        listener.handler.open(GATEWAY, shard(2), 1).finish(Blake3.hash(bytes(2)))
+                                ::join)
+                .hasMessageContaining("is excluded");
+
+        node.excludeWhile(() -> false);
+        put(2);
+        await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() > sentCount);
     }
 
     @Test

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Decides whether this machine steps aside, so that a fully connected majority can serve. Only
- * availability depends on it: to the others, an excluded machine is a stopped one.
+ * availability depends on it: to the others, an excluded machine is a stopped one whose shards may
+ * still be readable.
  *
  * <p>Time is the number of calls to {@link #tick}, so it stands still while this process does not
  * run. Not thread-safe.
