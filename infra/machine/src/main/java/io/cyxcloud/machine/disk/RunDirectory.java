@@ -13,8 +13,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,7 @@ public record RunDirectory(Path root) {
     public static final String POINTER = "run-directory";
 
     private static final int PATH_BYTES_MAX = 4_096;
+    private static final long AGE_MS_MAX = 60_000;
     private static final long ROOT_USER = 0;
     private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
 
@@ -63,8 +66,8 @@ public record RunDirectory(Path root) {
     }
 
     /**
-     * Creates the directory if it is missing. Throws like {@link #create}: after a deletion, any
-     * user can take its path.
+     * Creates the directory if it is missing, and keeps it from looking unused. Throws like {@link
+     * #create}: after a deletion, any user can take its path.
      */
     public void claim() throws IOException {
         Path base = root.resolveSibling("");
@@ -77,6 +80,11 @@ public record RunDirectory(Path root) {
         }
         if (!Files.isDirectory(shared())) {
             Files.createDirectories(shared(), PRIVATE);
+        }
+        // Cleaners of temporary files go by age.
+        FileTime now = FileTime.from(Instant.now());
+        if (now.toMillis() - Files.getLastModifiedTime(root).toMillis() > AGE_MS_MAX) {
+            Files.setLastModifiedTime(root, now);
         }
     }
 

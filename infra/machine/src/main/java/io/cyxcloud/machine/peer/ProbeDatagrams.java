@@ -4,7 +4,6 @@ import io.cyxcloud.events.checksum.MessageDigests;
 import io.cyxcloud.machine.peer.core.Connectivity;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,8 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.ObjLongConsumer;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Authenticates the datagrams that measure packet loss. Each has the sender's number, a sequence
@@ -68,6 +65,8 @@ final class ProbeDatagrams {
     private static byte[] sign(String key, int sender, long sequence) {
         ByteBuffer datagram = ByteBuffer.allocate(SIZE_BYTES).putInt(sender).putLong(sequence);
         byte[] content = Arrays.copyOf(datagram.array(), CONTENT_BYTES);
-        return datagram.put(MessageDigests.hmacSha256(key.getBytes(StandardCharsets.US_ASCII), content)).array();
+        return datagram.put(
+                        MessageDigests.hmacSha256(key.getBytes(StandardCharsets.US_ASCII), content))
+                .array();
     }
 }

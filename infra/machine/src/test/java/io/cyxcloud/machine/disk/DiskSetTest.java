@@ -64,7 +64,9 @@ class DiskSetTest {
     }
 
     private DiskSet open(String... names) throws IOException {
-        DiskSet disks = DiskSet.open(Stream.of(names).map(root::resolve).toList(), metadata, ClusterSecret.NONE);
+        DiskSet disks =
+                DiskSet.open(
+                        Stream.of(names).map(root::resolve).toList(), metadata, ClusterSecret.NONE);
         opened.add(disks);
         return disks;
     }

@@ -99,7 +99,8 @@ class LogDirectoriesTest {
     }
 
     private DiskSet open() throws IOException {
-        return DiskSet.open(List.of(root.resolve("a"), root.resolve("b")), List.of(), ClusterSecret.NONE);
+        return DiskSet.open(
+                List.of(root.resolve("a"), root.resolve("b")), List.of(), ClusterSecret.NONE);
     }
 
     private RosterStore activate(DiskSet disks, MachineIdentity identity, Roster initial)

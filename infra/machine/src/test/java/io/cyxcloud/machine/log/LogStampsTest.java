@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LogStampsTest {
     @Test
     void aRollbackShowsAndIsNotCoveredUp(@TempDir Path root) throws IOException {
-        try (DiskSet disks = DiskSet.open(List.of(root.resolve("a")), List.of(), ClusterSecret.NONE)) {
+        try (DiskSet disks =
+                DiskSet.open(List.of(root.resolve("a")), List.of(), ClusterSecret.NONE)) {
             var identity =
                     new MachineIdentity(UUID.randomUUID(), 1, disks.reserveMachineId(List.of()));
             Roster first =

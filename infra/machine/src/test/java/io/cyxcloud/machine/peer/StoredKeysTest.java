@@ -18,6 +18,7 @@ import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -148,6 +149,15 @@ class StoredKeysTest {
         cleaner.getOutputStream().close();
         cleaner.onExit().join();
         assertThat(machine.run().shared()).doesNotExist();
+    }
+
+    @Test
+    void aRunDirectoryInUseDoesNotAge() throws IOException {
+        RunDirectory run = with(OLD, "").found().run();
+        FileTime old = FileTime.fromMillis(0);
+        Files.setLastModifiedTime(run.root(), old);
+        run.claim();
+        assertThat(Files.getLastModifiedTime(run.root())).isGreaterThan(old);
     }
 
     @Test
