@@ -127,11 +127,16 @@ finish() {
   count_tests
   print_slowest || true
   rm -f "$stamp"
+  if ((code == 0 && passed == 0)); then
+    echo "no test ran" >&2
+    code=1
+  fi
   if ((code != 0 && failed == 0)); then
     failed=1
   fi
   say "done"
   echo "$passed passed, $failed failed"
+  exit "$code"
 }
 
 stamp=$(mktemp)

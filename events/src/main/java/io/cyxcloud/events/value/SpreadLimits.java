@@ -42,6 +42,7 @@ public record SpreadLimits(int datacenter, int rack, int machine) {
 
     /** Returns these limits, each raised to a number of shards if it is lower. */
     public SpreadLimits atLeast(int limit) {
-        return new SpreadLimits(Math.max(datacenter, limit), Math.max(rack, limit), Math.max(machine, limit));
+        return new SpreadLimits(
+                Math.max(datacenter, limit), Math.max(rack, limit), Math.max(machine, limit));
     }
 }

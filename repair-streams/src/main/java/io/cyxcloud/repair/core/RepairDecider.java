@@ -81,13 +81,17 @@ public final class RepairDecider {
         if (urgency != Urgency.MOVE && graceEndMs <= nowMs && !targetChooser.hasEligibleDisk()) {
             targetChooser.relaxLimits();
         }
-        List<ShardTarget> targets = targetChooser.choose(
+        List<ShardTarget> targets =
+                targetChooser.choose(
                         requested,
                         row.failedDisks(),
                         load.disksWithCapacity(urgency, survey, requested, cluster),
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
-            return targetChooser.hasEligibleDisk() ? new Wait(IdleReason.DISK_BUDGET, nowMs + BUSY_RETRY_MS) : new Wait(IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()));
+            return targetChooser.hasEligibleDisk()
+                    ? new Wait(IdleReason.DISK_BUDGET, nowMs + BUSY_RETRY_MS)
+                    : new Wait(
+                            IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()));
         }
         return new Send(
                 RepairScheduled.of(

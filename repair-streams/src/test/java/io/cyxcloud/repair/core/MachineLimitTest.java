@@ -62,11 +62,17 @@ class MachineLimitTest {
                                 new ShardHolder(
                                         i, new DiskId(disks.get(i)), true, ShardState.STORED))
                         .toList();
-        List<Integer> missing = IntStream.range(0, 4).filter(i -> failed.contains(disks.get(i))).boxed().toList();
+        List<Integer> missing =
+                IntStream.range(0, 4).filter(i -> failed.contains(disks.get(i))).boxed().toList();
         ChunkLayout layout = new ChunkLayout("STANDARD", SCHEME, 100, holders);
-        RepairDecision decision = new RepairDecider(RepairLimits.DEFAULT).decide(CHUNK,
-            RepairRow.of(missing, 4 - missing.size(), layout, 0, ageMs), RepairCluster.over(map(failed)),
-            new TaskRepairLoad(new RepairLoad(RepairBudget.DEFAULT)), ageMs);
+        RepairDecision decision =
+                new RepairDecider(RepairLimits.DEFAULT)
+                        .decide(
+                                CHUNK,
+                                RepairRow.of(missing, 4 - missing.size(), layout, 0, ageMs),
+                                RepairCluster.over(map(failed)),
+                                new TaskRepairLoad(new RepairLoad(RepairBudget.DEFAULT)),
+                                ageMs);
         return decision instanceof RepairDecision.Send(var command) ? command.targets() : List.of();
     }
 
@@ -78,7 +84,8 @@ class MachineLimitTest {
     @Test
     void aMachineExceedsItsLimitOnlyAfterTheGracePeriod() {
         assertThat(targets("a3 d1 d2", GRACE_MS - 1)).isEmpty();
-        assertThat(targets("a3 d1 d2", GRACE_MS)).containsExactly(new ShardTarget(3, new DiskId("a2")));
+        assertThat(targets("a3 d1 d2", GRACE_MS))
+                .containsExactly(new ShardTarget(3, new DiskId("a2")));
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskLabel;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterCopies;
-import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.runtime.config.ConfigLoader;

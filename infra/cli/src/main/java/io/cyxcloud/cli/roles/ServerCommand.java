@@ -205,11 +205,11 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private void run(Machine machine, String logFile, ShutdownSignal stop) throws Exception {
-        long diskCount = machine.self().memberDisks().stream().filter(disk -> disk.state() != DiskState.FAILED).count();
-        report(
-                "Starting on %s. Details go to %s"
-                        .formatted(
-                                Plural.of(diskCount, "disk"), logFile));
+        long diskCount =
+                machine.self().memberDisks().stream()
+                        .filter(disk -> disk.state() != DiskState.FAILED)
+                        .count();
+        report("Starting on %s. Details go to %s".formatted(Plural.of(diskCount, "disk"), logFile));
         machine.diskProblems().forEach(ServerCommand::warn);
         KernelWarmup.postpone();
         try (var _ = StatusCommand.serve(machine)) {

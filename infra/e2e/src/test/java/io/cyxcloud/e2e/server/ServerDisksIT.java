@@ -3,7 +3,6 @@ package io.cyxcloud.e2e.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.TestServer;
@@ -69,15 +68,12 @@ class ServerDisksIT {
 
     private static void awaitFailed(ServerCluster cluster, String node) throws Exception {
         var _ =
-                cluster.awaitStatus(status -> {
-                    for (JsonNode one : status.path("disks")) {
-                        if (one.path("id").asText().equals(node)) {
-                            assertThat(one.path("health").asText())
-                                    .as(node)
-                                    .isNotEqualTo("healthy");
-                        }
-                    }
-                });
+                cluster.awaitStatus(status ->
+                        assertThat(status.path("disks"))
+                                .filteredOn(one -> one.path("id").asText().equals(node))
+                                .singleElement()
+                                .extracting(one -> one.path("health").asText())
+                                .isNotEqualTo("healthy"));
     }
 
     private static void checkHealthEndpoints(Machine machine) throws Exception {

@@ -149,7 +149,7 @@ public final class LifecycleSweep implements AutoCloseable {
             LOG.warn(
                     "lifecycle expiration in partition {} is deferred to the next pass: {}",
                     partition,
-                    e);
+                    e.toString());
         } catch (RuntimeException e) {
             LOG.error("the lifecycle scan of partition {} failed", partition, e);
         }

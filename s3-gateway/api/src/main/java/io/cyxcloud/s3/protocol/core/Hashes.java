@@ -2,11 +2,8 @@ package io.cyxcloud.s3.protocol.core;
 
 import io.cyxcloud.events.checksum.MessageDigests;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** Hashes in hex, and the HMACs of request signatures. */
 public final class Hashes {
@@ -26,7 +23,8 @@ public final class Hashes {
 
     /** Computes the HMAC that Signature Version 2 uses. */
     public static byte[] hmacSha1(String key, String text) {
-        return MessageDigests.hmac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), HeaderText.bytes(text));
+        return MessageDigests.hmac(
+                "HmacSHA1", key.getBytes(StandardCharsets.UTF_8), HeaderText.bytes(text));
     }
 
     /** Compares two strings in time that does not depend on where they differ. */
