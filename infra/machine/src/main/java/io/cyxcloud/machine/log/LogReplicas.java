@@ -213,7 +213,7 @@ public final class LogReplicas implements AutoCloseable {
 
     private Vote vote() {
         Set<Integer> voters = latest.map(LogState::voters).orElse(Set.of());
-        if (!LogLayout.survivesMachineLoss(voters)
+        if (!LogLayout.canSpareMachine(voters, roster.current().members().size())
                 || servers().noneMatch(server -> voters.contains(server.id()))) {
             return Vote.NONE;
         }

@@ -141,9 +141,15 @@ public final class LogLayout {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Returns whether these are three voters on three machines. */
-    public static boolean survivesMachineLoss(Set<Integer> voters) {
-        return voters.size() == REPLICAS_MAX && machineCount(voters) == REPLICAS_MAX;
+    /**
+     * Returns whether any two machines with a voter have the quorum, and can do without a third.
+     * That includes the two that remain while a failed voter awaits its replacement.
+     */
+    public static boolean canSpareMachine(Set<Integer> voters, int memberCount) {
+        return memberCount >= REPLICAS_MAX
+                && voters.size() >= 2
+                && voters.size() <= REPLICAS_MAX
+                && machineCount(voters) == voters.size();
     }
 
     /** Returns the disks whose loss would leave these voters without a quorum. */

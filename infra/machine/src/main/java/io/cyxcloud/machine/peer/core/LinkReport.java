@@ -21,7 +21,7 @@ public record LinkReport(
         Set<Integer> lossy,
         boolean isLossSevere,
         boolean isExcluded) {
-    /** A machine's running part of a log quorum that survives the loss of any one machine. */
+    /** A machine's running part of a log whose quorum is any two machines that vote. */
     public enum Vote {
         LEADER,
         FOLLOWER,

@@ -18,4 +18,13 @@ class LogLayoutTest {
                 .containsExactlyInAnyOrder(new DiskName(1, 2), new DiskName(2, 1));
         assertThat(LogLayout.indispensable(Set.of(M1_D1, M1_D2, M2_D1))).isEmpty();
     }
+
+    @Test
+    void twoVotersCanDoWithoutAThirdMachine() {
+        assertThat(LogLayout.canSpareMachine(Set.of(M1_D1, M2_D1, 300_010), 3)).isTrue();
+        assertThat(LogLayout.canSpareMachine(Set.of(M1_D1, M2_D1), 3)).isTrue();
+        assertThat(LogLayout.canSpareMachine(Set.of(M1_D1, M2_D1), 2)).isFalse();
+        assertThat(LogLayout.canSpareMachine(Set.of(M1_D1), 3)).isFalse();
+        assertThat(LogLayout.canSpareMachine(Set.of(M1_D1, M1_D2, M2_D1), 3)).isFalse();
+    }
 }
