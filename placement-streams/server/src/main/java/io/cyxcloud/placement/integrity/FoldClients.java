@@ -15,9 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -44,6 +46,7 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
     private final LogEvidence evidence;
     private final LiveStores stores;
     private final Supplier<KafkaAccess> live;
+    private final Map<TopicPartition, PollWatch> watches = new ConcurrentHashMap<>();
 
     /**
      * Creates the supplier.
@@ -85,8 +88,20 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
         return consumer;
     }
 
+    /** Returns whether the last thread to own an input has missed its poll interval. */
+    public boolean isStalled(TopicPartition input) {
+        PollWatch watch = watches.get(input);
+        return watch != null && watch.isStalled(System.nanoTime());
+    }
+
     @Override
     public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
+        Object intervalMs =
+                config.getOrDefault(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, Integer.MAX_VALUE);
+        var watch =
+                new PollWatch(
+                        Duration.ofMillis(Long.parseLong(intervalMs.toString())),
+                        System.nanoTime());
         return member(
                 new KafkaConsumer<>(
                         config, new ByteArrayDeserializer(), new ByteArrayDeserializer()) {
@@ -97,9 +112,11 @@ public final class FoldClients extends StreamsClients implements SourceSeek {
                         POLLED.set(this); // a thread polls before it is assigned its first task
                         stores.onPoll();
                         ConsumerRecords<byte[], byte[]> records = super.poll(timeout);
+                        watch.onPoll(System.nanoTime());
                         Set<TopicPartition> current = assignment();
                         if (!current.equals(assigned)) {
                             assigned = current;
+                            current.forEach(input -> watches.put(input, watch));
                             current.forEach(FoldClients.this::prepareStore);
                         }
                         CommitPace.ofThread().onPoll(System.nanoTime());

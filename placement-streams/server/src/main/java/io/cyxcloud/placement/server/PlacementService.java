@@ -56,6 +56,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.jspecify.annotations.Nullable;
@@ -127,7 +128,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         endOffsets = new KafkaEndOffsets(kafka, brokers);
         owners =
                 new StreamsOwners(
-                        folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
+                        folds::group,
+                        served,
+                        config.endpoint(),
+                        endOffsets::timeSinceLastResponse,
+                        this::isStalled);
         queries =
                 new ObservedRoute(
                         new QueryService(
@@ -209,7 +214,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
 
     @Override
     public boolean serves(MetadataTable table, int partition) {
-        return served.serves(table, partition);
+        return served.serves(table, partition) && !owners.isDisplaced(table, partition);
     }
 
     @Override
@@ -270,6 +275,9 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
         Optional<String> problem = folds.problem();
         if (problem.isPresent()) {
             return problem.map(text -> text + stores.delay().map("; "::concat).orElse(""));
+        }
+        if (served.inputs().keySet().stream().anyMatch(this::isStalled)) {
+            return Optional.of("a stream thread has stalled");
         }
         Duration silence = endOffsets.timeSinceLastResponse();
         return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
@@ -384,6 +392,11 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
 
     private List<String> instances() {
         return folds.group().stream().map(one -> one.host() + ":" + one.port()).toList();
+    }
+
+    private boolean isStalled(TopicPartition input) {
+        FoldClients running = clients;
+        return running != null && running.isStalled(input);
     }
 
     private boolean isSettled() {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.StreamsMetadata;
@@ -17,7 +18,8 @@ import org.apache.kafka.streams.StreamsMetadata;
 /**
  * Reports partition owners. This instance claims the partitions that it actually serves, not those
  * assigned to it. Its claims are marked as not current after {@link #SILENCE_MAX} without a broker
- * response. Other owners come from the Kafka Streams group metadata. Thread-safe.
+ * response, and while their stream thread is stalled. Other owners come from the Kafka Streams
+ * group metadata. Thread-safe.
  */
 final class StreamsOwners implements PartitionOwners {
     /**
@@ -29,22 +31,26 @@ final class StreamsOwners implements PartitionOwners {
     private final ServedPartitions served;
     private final QueryEndpoint self;
     private final Supplier<Duration> silence;
+    private final Predicate<TopicPartition> isStalled;
 
     /**
      * Creates an instance.
      *
      * @param group supplies the latest known group assignment
      * @param silence supplies the time since the last broker response
+     * @param isStalled tests whether the thread of an input has missed its poll interval
      */
     StreamsOwners(
             Supplier<Collection<StreamsMetadata>> group,
             ServedPartitions served,
             QueryEndpoint self,
-            Supplier<Duration> silence) {
+            Supplier<Duration> silence,
+            Predicate<TopicPartition> isStalled) {
         this.group = group;
         this.served = served;
         this.self = self;
         this.silence = silence;
+        this.isStalled = isStalled;
     }
 
     @Override
@@ -69,8 +75,20 @@ final class StreamsOwners implements PartitionOwners {
                         owners.put(
                                 partition,
                                 new OwnedPartition(
-                                        partition, self.host(), self.port(), current, applied)));
+                                        partition,
+                                        self.host(),
+                                        self.port(),
+                                        current && !isDisplaced(table, partition),
+                                        applied)));
         return List.copyOf(owners.values());
+    }
+
+    /**
+     * Returns whether a served partition's thread has stalled, so that another instance takes over.
+     */
+    boolean isDisplaced(MetadataTable table, int partition) {
+        return isStalled.test(new TopicPartition(table.input().name(), partition))
+                && group.get().size() > 1;
     }
 
     private boolean isSelf(StreamsMetadata instance) {

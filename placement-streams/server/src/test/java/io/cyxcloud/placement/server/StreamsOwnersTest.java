@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 class StreamsOwnersTest {
     private static final QueryEndpoint SELF = new QueryEndpoint("self", 1);
 
+    private int stalled = -1;
+
     private record Member(HostInfo hostInfo, Set<TopicPartition> topicPartitions)
             implements StreamsMetadata {
         static Member of(String host, int... partitions) {
@@ -64,7 +66,8 @@ class StreamsOwnersTest {
                         () -> List.of(Member.of("self", 0, 2), Member.of("other", 1, 3)),
                         new SimulatedPlacement(2).served(),
                         SELF,
-                        () -> silence)
+                        () -> silence,
+                        input -> input.partition() == stalled)
                 .owners(MetadataTable.OBJECTS);
     }
 
@@ -84,5 +87,14 @@ class StreamsOwnersTest {
                         new OwnedPartition(0, "self", 1, false, -1),
                         new OwnedPartition(1, "self", 1, false, -1),
                         new OwnedPartition(3, "other", 1));
+    }
+
+    @Test
+    void theClaimOfAStalledThreadIsNotCurrent() {
+        stalled = 1;
+        assertThat(owners(Duration.ZERO))
+                .startsWith(
+                        new OwnedPartition(0, "self", 1, true, -1),
+                        new OwnedPartition(1, "self", 1, false, -1));
     }
 }
