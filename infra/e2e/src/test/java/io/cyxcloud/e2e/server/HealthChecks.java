@@ -59,6 +59,27 @@ final class HealthChecks {
                 });
     }
 
+    /**
+     * Waits until {@code cyxcloud status} blames a disk, and a machine's exclusion. It does not
+     * count the shards of that machine, so it may report chunks as unreadable that a gateway can
+     * read.
+     */
+    void awaitExcludedWith(String disk, Machine machine) {
+        polling()
+                .pollInterval(Duration.ofSeconds(4))
+                .untilAsserted(() -> {
+                    JsonNode status = status();
+                    assertThat(status.path("reasons").toString())
+                            .contains(disk, machine + " is excluded")
+                            .doesNotContain("did not respond");
+                    assertThat(
+                                    status.path("state").asText()
+                                            + ": "
+                                            + status.path("reasons").path(0).asText())
+                            .matches("degraded: .*|unavailable: \\d+ chunks? cannot be read");
+                });
+    }
+
     /** Waits until only one end of a link passes its probe, and returns that end. */
     Machine awaitIncludedEnd(Machine one, Machine other) throws InterruptedException {
         polling().until(() -> passes(one, WRITE_PROBE) != passes(other, WRITE_PROBE));

@@ -226,7 +226,11 @@ record Injection(
         DiskImage log =
                 included.images().stream().filter(Injection::holdsLog).findFirst().orElseThrow();
         TestServer.report("freezing " + log.root());
-        new Injection(cluster, health, included, log, random).failDisk(log::freeze, log::thaw);
+        String name = Disk.in(log.root()).orElseThrow().name().toString();
+        log.freeze();
+        health.awaitExcludedWith(name, included);
+        observe();
+        log.thaw();
         cluster.healNetwork();
     }
 
