@@ -390,11 +390,17 @@ final class MinioStatement {
                     List.of(
                             new Scope(resources.buckets(), scope.conditions()),
                             new Scope(resources.objects(), scope.conditions()));
-            boolean joins = pair.contains(scope) && groups.keySet().containsAll(pair);
-            result.computeIfAbsent(
-                            joins ? new Scope(both, scope.conditions()) : scope,
-                            _ -> EnumSet.noneOf(Action.class))
-                    .addAll(group);
+            for (Action action : group) {
+                // An action on objects can have the buckets' patterns, and must not get the
+                // objects'.
+                boolean joins =
+                        scope.equals(action.onObject() ? pair.getLast() : pair.getFirst())
+                                && groups.keySet().containsAll(pair);
+                result.computeIfAbsent(
+                                joins ? new Scope(both, scope.conditions()) : scope,
+                                _ -> EnumSet.noneOf(Action.class))
+                        .add(action);
+            }
         });
         return result;
     }

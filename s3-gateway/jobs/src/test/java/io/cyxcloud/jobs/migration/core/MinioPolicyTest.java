@@ -113,6 +113,9 @@ class MinioPolicyTest {
                     Allow * *; Deny GetObject b/*        | GetObjectAnnotation b/k     | DENIED
                     Allow * *; Deny GetObject b/*        | GetIncompleteUpload b/k     | DENIED
                     Allow * *; Deny PutObject b/*        | UpdateObjectEncryption b/k  | DENIED
+                    Allow * a*,b/dir/*                   | PutObjectAcl b/dir/k        | DENIED
+                    Allow * !b/dir/*                     | GetObjectAcl b/dir/k        | ALLOWED
+                    Allow * *; Deny * !b/dir/*           | PutObjectAcl b/dir/k        | DENIED
                     # Conditions
                     Allow * * StringLike aws:Referer=*            | GetObject b/k          | ALLOWED
                     Allow * * StringNotEquals aws:Referer=        | GetObject b/k          | DENIED
@@ -248,6 +251,47 @@ class MinioPolicyTest {
                 .singleElement()
                 .hasToString(
                         "{\"Effect\":\"Deny\",\"Action\":[\"admin:ManageOwnKeys\",\"iam:CreateAccessKey\"],\"Resource\":[\"*\"]}");
+    }
+
+    /** Actions share statements and wildcards to keep a policy short, which must decide nothing. */
+    @ParameterizedTest
+    @CsvSource({"Allow %s %s", "Allow %s !%s", "Allow * *; Deny %s %s", "Allow * *; Deny %s !%s"})
+    void anActionDoesNotDependOnTheOthersInItsStatement(String format) {
+        List<String> patterns = List.of("*", "a*", "a?", "*k", "*/*", "b", "b/", "b/*", "b/d/*");
+        for (int i = 0; i < patterns.size(); i++) {
+            for (String second : patterns.subList(i, patterns.size())) {
+                requireIndependentActions(format.formatted("%s", patterns.get(i) + "," + second));
+            }
+        }
+    }
+
+    private static void requireIndependentActions(String format) {
+        String together = translated(format.formatted("*"));
+        for (Action action :
+                List.of(
+                        Action.LIST_BUCKET,
+                        Action.PUT_BUCKET_ACL,
+                        Action.GET_OBJECT,
+                        Action.GET_OBJECT_ACL,
+                        Action.PUT_OBJECT_ACL)) {
+            String alone =
+                    translated(
+                            format.formatted(
+                                    MinioActions.checked(action).getFirst().replace("s3:", "")));
+            for (String resource :
+                    action.onObject()
+                            ? List.of("a/k", "b/k", "b/d/k", "c/x")
+                            : List.of("a", "ak", "b", "c")) {
+                String request = action.policyName().replace("s3:", "") + " " + resource;
+                assertThat(allows(together, request))
+                        .as("%s: %s", format, request)
+                        .isEqualTo(allows(alone, request));
+            }
+        }
+    }
+
+    private static String translated(String statements) {
+        return MinioPolicy.translate(policy(statements), MinioCaller.USER).document();
     }
 
     @Test
