@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -22,6 +24,7 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.errors.TaskMigratedException;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
 /**
@@ -82,15 +85,44 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
     }
 
     /**
-     * Reports a transaction that has timed out just before its commit as fencing, like any other
-     * timeout. Kafka Streams then discards the transaction's work and rejoins the group, which
-     * decides who continues. The error that Kafka 4.2.2 reports would end the thread.
+     * Reports every timeout of a transaction as fencing. Kafka Streams then discards the
+     * transaction's work, opens a new producer and rejoins the group, which decides who continues.
      */
     protected static class StreamProducer extends KafkaProducer<byte[], byte[]> {
+        private final long flushMsMax;
+
         protected StreamProducer(Map<String, Object> config) {
             super(config, new ByteArraySerializer(), new ByteArraySerializer());
+            Object transactionMs =
+                    config.getOrDefault(
+                            ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, Integer.MAX_VALUE);
+            flushMsMax = TRANSACTIONS_PER_REBALANCE_MAX * Long.parseLong(transactionMs.toString());
         }
 
+        /** Ends at the rebalance timeout. Kafka Streams disables the delivery timeout. */
+        @Override
+        public void flush() {
+            var timer =
+                    new CompletableFuture<Boolean>().orTimeout(flushMsMax, TimeUnit.MILLISECONDS);
+            CompletableFuture<Boolean> isClosed =
+                    timer.exceptionallyAsync(
+                            _ -> {
+                                close(Duration.ZERO);
+                                return true;
+                            },
+                            Thread::startVirtualThread);
+            try {
+                super.flush();
+            } finally {
+                timer.complete(false);
+            }
+            if (isClosed.join()) {
+                throw new TaskMigratedException(
+                        "the log acknowledged no flush within " + flushMsMax + " ms");
+            }
+        }
+
+        /** The error of Kafka 4.2.2 for a timeout just before the commit would end the thread. */
         @Override
         public void commitTransaction() {
             try {

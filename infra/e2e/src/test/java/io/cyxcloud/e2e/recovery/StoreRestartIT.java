@@ -76,6 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StoreRestartIT {
     private static final String APPLICATION = "cyx-store-test";
     private static final String INPUT = "cyx.store-test";
+    private static final String OUTPUT = "cyx.store-test-output";
     private static final String STORE = "rows";
     private static final TopicPartition CHANGELOG =
             new TopicPartition(DerivedTopics.changelog(APPLICATION, STORE), 0);
@@ -89,6 +90,8 @@ class StoreRestartIT {
     private KafkaProducer<String, String> producer;
     private volatile CheckpointSource checkpoints = StoreRestartIT::disksDown;
     private volatile boolean failsNextWrite;
+    private volatile boolean forwardsNextWrite;
+    private int transactionMs = 10_000;
 
     @BeforeEach
     void start(TestBroker broker) throws Exception {
@@ -170,8 +173,25 @@ class StoreRestartIT {
         second.close();
         truncate();
         checkpoints = checkpoint();
-        new Instance("first").awaitRows();
+        transactionMs = 2_000;
+        first = new Instance("first");
+        first.awaitRows();
+        requireStalledFlushToEnd(first);
         assertThat(evidence.finding()).isEmpty();
+    }
+
+    /** A producer retries for ever to deliver a record to a topic that it knew. */
+    private void requireStalledFlushToEnd(Instance instance) throws Exception {
+        admin.createTopics(List.of(new NewTopic(OUTPUT, 1, (short) 1))).all().get();
+        forwardsNextWrite = true;
+        write("forwarded", "and delivered");
+        instance.awaitRows();
+
+        admin.deleteTopics(List.of(OUTPUT)).all().get();
+        await("the deletion").until(() -> !admin.listTopics().names().get().contains(OUTPUT));
+        forwardsNextWrite = true;
+        write("stalled", "and written again");
+        instance.awaitRows();
     }
 
     private void requireTimeoutToFence() throws Exception {
@@ -305,16 +325,23 @@ class StoreRestartIT {
             properties.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, "exactly_once_v2");
             properties.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 1);
             properties.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, 10L);
+            properties.put("transaction.timeout.ms", transactionMs);
             properties.put("session.timeout.ms", 10_000);
             properties.put("heartbeat.interval.ms", 200);
             return properties;
         }
 
         private Topology topology() {
-            ProcessorSupplier<String, String, Void, Void> copy = Copy::new;
+            ProcessorSupplier<String, String, String, String> copy = Copy::new;
             return new Topology()
                     .addSource("input", new StringDeserializer(), new StringDeserializer(), INPUT)
                     .addProcessor("copy", copy, "input")
+                    .addSink(
+                            "output",
+                            OUTPUT,
+                            new StringSerializer(),
+                            new StringSerializer(),
+                            "copy")
                     .addStateStore(
                             Stores.keyValueStoreBuilder(
                                             stores.supplier(STORE),
@@ -366,11 +393,13 @@ class StoreRestartIT {
         @Override
         public void onRestoreEnd(TopicPartition changelog, String store, long count) {}
 
-        private final class Copy implements Processor<String, String, Void, Void> {
+        private final class Copy implements Processor<String, String, String, String> {
             private KeyValueStore<String, String> store;
+            private ProcessorContext<String, String> context;
 
             @Override
-            public void init(ProcessorContext<Void, Void> context) {
+            public void init(ProcessorContext<String, String> context) {
+                this.context = context;
                 store = context.getStateStore(STORE);
                 publish();
             }
@@ -381,6 +410,10 @@ class StoreRestartIT {
                     failsNextWrite = false;
                     store.put("aborted", "must not survive");
                     throw new IllegalStateException("a failure that the test injects");
+                }
+                if (forwardsNextWrite) {
+                    forwardsNextWrite = false;
+                    context.forward(record);
                 }
                 store.put(record.key(), record.value());
                 publish();
