@@ -288,9 +288,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 new MachineOptions(
                         settings, forShards, forMetadata, "", "", false, System.getenv());
 
-        try (Machine machine = Machine.open(options, this::progress, this::progress)) {
-            machine.deleteKeysOnExit();
-
+        try (Machine machine = Machine.openForRecovery(options, this::progress)) {
             recovery.check(machine.roster(), copies, self.number());
             CyxConfig config = withKeyFile(machine.operatorConfig()).load();
 

@@ -109,6 +109,21 @@ public final class Machine implements AutoCloseable {
     public static Machine open(
             MachineOptions options, Consumer<String> report, Consumer<String> onFailure)
             throws IOException {
+        return open(options, false, report, onFailure);
+    }
+
+    /** Like {@link #open}, but leaves no decrypted keys even if the process is killed. */
+    public static Machine openForRecovery(MachineOptions options, Consumer<String> report)
+            throws IOException {
+        return open(options, true, report, report);
+    }
+
+    private static Machine open(
+            MachineOptions options,
+            boolean isTool,
+            Consumer<String> report,
+            Consumer<String> onFailure)
+            throws IOException {
         CyxConfig config = options.settings().load();
         Optional<StartupSetup> setup = StartupSetup.read(config.machine(), options.environment());
         var _ = ServerEnvironment.rootCredentials(options.environment());
@@ -124,7 +139,7 @@ public final class Machine implements AutoCloseable {
                 && config.console().port() == config.gateway().port()) {
             throw new OperatorException("the console and S3 need different ports");
         }
-        MachineFiles files = MachineFiles.open(options, config);
+        MachineFiles files = MachineFiles.open(options, config, isTool);
         try {
             return new Machine(options, config, files, setup, report, onFailure);
         } catch (RuntimeException e) {
@@ -285,12 +300,6 @@ public final class Machine implements AutoCloseable {
             StateDisk.discard(disk);
         }
         startup.await(startLog(peers)::pending);
-    }
-
-    /** Deletes the run directory's keys if the process ends before {@link #close}. */
-    public void deleteKeysOnExit() throws IOException {
-        // It ends before the disks are unlocked, after which the keys could be another server's.
-        var _ = parts.<AutoCloseable>add(files.run().deleteKeysOnExit()::destroyForcibly);
     }
 
     /** Durably records that the log of {@link #startEmptyLog} is complete. */

@@ -18,6 +18,7 @@ import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.machine.peer.StableNames;
 import io.cyxcloud.machine.peer.StoredKeys;
 import io.cyxcloud.runtime.config.CyxConfig;
+import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.pki.RootCredentials;
@@ -39,9 +40,15 @@ import org.slf4j.LoggerFactory;
  * if the disks are new. Everything that can be checked is checked before the first write.
  *
  * @param isFounded whether this start has created the cluster
+ * @param held what {@link #close} releases
  */
 record MachineFiles(
-        DiskSet disks, RunDirectory run, RosterStore roster, SharedFiles shared, boolean isFounded)
+        DiskSet disks,
+        RunDirectory run,
+        RosterStore roster,
+        SharedFiles shared,
+        boolean isFounded,
+        CloseableStack held)
         implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineFiles.class);
 
@@ -59,25 +66,26 @@ record MachineFiles(
     /**
      * Opens the disks and formats the new ones.
      *
+     * @param isTool whether the keys must leave the run directory even if the process is killed
      * @throws OperatorException if a directory, a port or the join token cannot be used
      */
-    static MachineFiles open(MachineOptions options, CyxConfig config) throws IOException {
+    static MachineFiles open(MachineOptions options, CyxConfig config, boolean isTool)
+            throws IOException {
         ClusterSecret secret = ServerEnvironment.clusterSecret(options.environment());
-        DiskSet disks = DiskSet.open(options.directories(), options.metadataDirectories(), secret);
-        MachineFiles files;
+        CloseableStack held = new CloseableStack();
         try {
+            DiskSet disks =
+                    held.add(
+                            DiskSet.open(
+                                    options.directories(), options.metadataDirectories(), secret));
             secret.check(disks, RunDirectory.bases(options.environment()).getFirst())
                     .forEach(LOG::warn);
             Optional<MachineIdentity> identity = disks.identity();
-            files =
+            MachineFiles files =
                     identity.isPresent()
-                            ? reopen(options, config, disks, secret, identity.get())
-                            : create(options, config, disks, secret);
-        } catch (IOException | RuntimeException e) {
-            disks.close();
-            throw e;
-        }
-        try {
+                            ? reopen(options, config, disks, secret, identity.get(), held, isTool)
+                            : create(options, config, disks, secret, held);
+
             ClusterRules.adopt(files.roster.current().rules());
             StableNames.install(
                     files.roster::current, files.roster.identity().number(), localAddress(config));
@@ -86,7 +94,7 @@ record MachineFiles(
             files.roster.updateSelf(self -> self.withS3Port(config.gateway().port()));
             return files;
         } catch (IOException | RuntimeException e) {
-            files.close();
+            held.close();
             throw e;
         }
     }
@@ -96,7 +104,9 @@ record MachineFiles(
             CyxConfig config,
             DiskSet disks,
             ClusterSecret secret,
-            MachineIdentity identity)
+            MachineIdentity identity,
+            CloseableStack held,
+            boolean isTool)
             throws IOException {
         Roster stored = disks.storedRoster();
         ClusterRules.require("the cluster", stored.rules());
@@ -129,13 +139,22 @@ record MachineFiles(
         }
         requireFreePorts(config, self.ports(), self.memberDisks());
         RunDirectory run = RunDirectory.create(options.environment(), identity.id());
+        if (isTool) {
+            // It ends before the disks are unlocked, after which the keys could be a server's.
+            var _ = held.<AutoCloseable>add(run.deleteKeysOnExit()::destroyForcibly);
+        }
+        var _ = held.<AutoCloseable>add(() -> empty(run));
         SharedFiles shared = SharedFiles.open(run, disks, secret);
         return new MachineFiles(
-                disks, run, RosterStore.open(disks, run, identity, stored), shared, false);
+                disks, run, RosterStore.open(disks, run, identity, stored), shared, false, held);
     }
 
     private static MachineFiles create(
-            MachineOptions options, CyxConfig config, DiskSet disks, ClusterSecret secret)
+            MachineOptions options,
+            CyxConfig config,
+            DiskSet disks,
+            ClusterSecret secret,
+            CloseableStack held)
             throws IOException {
         if (!options.resume().isEmpty()) {
             throw new OperatorException(
@@ -159,6 +178,7 @@ record MachineFiles(
                                 .flatMap(machine -> machine.self().memberDisks().stream())
                                 .toList());
         RunDirectory run = RunDirectory.create(options.environment(), id);
+        var _ = held.<AutoCloseable>add(() -> empty(run));
         String address = config.machine().address();
         Roster roster;
         SharedFiles shared;
@@ -200,7 +220,8 @@ record MachineFiles(
                 run,
                 RosterStore.open(disks, run, identity, roster),
                 shared,
-                options.joinToken().isEmpty());
+                options.joinToken().isEmpty(),
+                held);
     }
 
     /** Returns the address on which the S3 port listens. */
@@ -259,7 +280,11 @@ record MachineFiles(
     /** Removes the keys from the run directory, and unlocks the disks. */
     @Override
     public void close() {
-        try (disks) {
+        held.close();
+    }
+
+    private static void empty(RunDirectory run) {
+        try {
             run.claim(); // Another user's link could lead to a disk.
             Files.deleteIfExists(run.serverFile());
             DirectoryTree.delete(run.shared());

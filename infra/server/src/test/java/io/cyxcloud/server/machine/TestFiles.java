@@ -33,7 +33,7 @@ final class TestFiles {
                         "",
                         false,
                         Map.of("RUNTIME_DIRECTORY", home.resolve("run").toString()));
-        return MachineFiles.open(options, settings.load());
+        return MachineFiles.open(options, settings.load(), false);
     }
 
     /** Creates a file and its directory. */
