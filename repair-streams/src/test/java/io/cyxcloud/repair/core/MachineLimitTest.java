@@ -83,6 +83,7 @@ class MachineLimitTest {
 
     @Test
     void aMachineExceedsItsLimitOnlyAfterTheGracePeriod() {
+        assertThat(targets("c1 d1 d2", GRACE_MS - 1)).isEmpty();
         assertThat(targets("a3 d1 d2", GRACE_MS - 1)).isEmpty();
         assertThat(targets("a3 d1 d2", GRACE_MS))
                 .containsExactly(new ShardTarget(3, new DiskId("a2")));

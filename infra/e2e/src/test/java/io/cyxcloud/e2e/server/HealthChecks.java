@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 
 /** Compares what the servers say about their health with what is true. For one thread. */
@@ -49,14 +50,10 @@ final class HealthChecks {
 
     /** Waits until {@code cyxcloud status} blames one of these disks or machines. */
     void awaitReported(String... culprits) {
-        // Each poll starts a JVM, which takes time from the failover.
-        polling()
-                .pollInterval(Duration.ofSeconds(4))
-                .untilAsserted(() -> {
-                    JsonNode status = status();
-                    assertThat(status.path("state").asText()).isEqualTo("degraded");
-                    assertThat(status.path("reasons").toString()).containsAnyOf(culprits);
-                });
+        awaitStatus(status -> {
+            assertThat(status.path("state").asText()).isEqualTo("degraded");
+            assertThat(status.path("reasons").toString()).containsAnyOf(culprits);
+        });
     }
 
     /**
@@ -65,19 +62,21 @@ final class HealthChecks {
      * read.
      */
     void awaitExcludedWith(String disk, Machine machine) {
-        polling()
-                .pollInterval(Duration.ofSeconds(4))
-                .untilAsserted(() -> {
-                    JsonNode status = status();
-                    assertThat(status.path("reasons").toString())
-                            .contains(disk, machine + " is excluded")
-                            .doesNotContain("did not respond");
-                    assertThat(
-                                    status.path("state").asText()
-                                            + ": "
-                                            + status.path("reasons").path(0).asText())
-                            .matches("degraded: .*|unavailable: \\d+ chunks? cannot be read");
-                });
+        awaitStatus(status -> {
+            assertThat(status.path("reasons").toString())
+                    .contains(disk, machine + " is excluded")
+                    .doesNotContain("did not respond");
+            assertThat(
+                            status.path("state").asText()
+                                    + ": "
+                                    + status.path("reasons").path(0).asText())
+                    .matches("degraded: .*|unavailable: \\d+ chunks? cannot be read");
+        });
+    }
+
+    private void awaitStatus(Consumer<JsonNode> check) {
+        // Each poll starts a JVM, which takes time from the failover.
+        polling().pollInterval(Duration.ofSeconds(4)).untilAsserted(() -> check.accept(status()));
     }
 
     /** Waits until only one end of a link passes its probe, and returns that end. */

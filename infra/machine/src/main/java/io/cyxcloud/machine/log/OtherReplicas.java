@@ -122,7 +122,7 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
         }
 
         return Optional.of(
-                "the log has no majority without %s. If they are lost for good, restart with '--resume %s"
+                "it needs %s for a majority. Check those disks and the network to them. If they are lost for good, restart with '--resume %s"
                                 .formatted(absent, names(absent))
                         + (absent.size() + emptied.size() < LogLayout.minInSync(voters)
                                 ? "', which loses nothing"
