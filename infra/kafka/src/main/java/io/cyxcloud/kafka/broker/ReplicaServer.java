@@ -16,12 +16,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import kafka.cluster.Partition;
 import kafka.server.BrokerLifecycleManager;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import kafka.server.SharedServer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
@@ -280,6 +282,18 @@ public final class ReplicaServer {
                 .exists(partition ->
                         partition.getLeaderEpoch() >= 0
                                 && partition.getLeaderEpoch() <= leaderEpoch);
+    }
+
+    /**
+     * Removes the members with the given client ids from a group, if this started broker
+     * coordinates it. Does not block. If it fails, they stay until their sessions expire.
+     */
+    public void evict(String group, Predicate<String> clientIds) {
+        try {
+            var _ = GroupEviction.evict(broker.groupCoordinator(), group, clientIds);
+        } catch (KafkaException e) {
+            LOG.debug("broker {} is stopping", id, e);
+        }
     }
 
     /** Returns the latest committed metadata; empty until this replica has caught up once. */

@@ -1,6 +1,7 @@
 package io.cyxcloud.kafka.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.kafka.broker.BrokerDirectory;
@@ -13,19 +14,24 @@ import io.cyxcloud.testkit.TestAuthority;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -110,6 +116,7 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
                 // Kafka itself would reject three replicas on one broker.
                 admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
                 abortAndAppend(client);
+                evictOneMember(server, admin, client);
                 admin.deleteRecords(
                                 Map.of(
                                         new TopicPartition(TOPIC, 0),
@@ -128,6 +135,39 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
             server.stopBroker();
             server.stopController();
         }
+    }
+
+    /** Both members keep sending heartbeats, so only the eviction can remove one. */
+    private static void evictOneMember(
+            ReplicaServer server, Admin admin, Map<String, Object> client) {
+        Callable<List<String>> members =
+                () ->
+                        admin.describeConsumerGroups(List.of(TOPIC)).all().get().values().stream()
+                                .flatMap(group -> group.members().stream())
+                                .map(MemberDescription::clientId)
+                                .toList();
+        var waiting = await().pollInSameThread().ignoreExceptions().atMost(Duration.ofMinutes(1));
+        try (var stays = member(client, "stays");
+                var leaves = member(client, "leaves")) {
+            waiting.until(() -> {
+                Stream.of(stays, leaves).forEach(one -> one.poll(Duration.ZERO));
+                int generation = stays.groupMetadata().generationId();
+                return generation > 0 && generation == leaves.groupMetadata().generationId();
+            });
+            server.evict("another group", _ -> true);
+            server.evict(TOPIC, "leaves"::equals);
+            waiting.until(members, List.of("stays")::equals);
+        }
+    }
+
+    private static KafkaConsumer<?, ?> member(Map<String, Object> client, String id) {
+        Map<String, Object> settings = new HashMap<>(client);
+        settings.putAll(Map.of("group.id", TOPIC, "client.id", id, "enable.auto.commit", false));
+        var consumer =
+                new KafkaConsumer<>(
+                        settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.subscribe(List.of(TOPIC));
+        return consumer;
     }
 
     /** Fills all three indexes: an aborted record, its marker, and a committed record. */

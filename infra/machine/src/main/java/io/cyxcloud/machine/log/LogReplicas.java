@@ -206,6 +206,15 @@ public final class LogReplicas implements AutoCloseable {
         return servers().filter(server -> server.id() == brokerId).findFirst();
     }
 
+    /**
+     * Removes a machine's members from a group, if a local broker coordinates it. Their client ids
+     * must contain the machine's host name. Does not block.
+     */
+    public void evict(String group, int machine) {
+        String host = roster.current().host(machine);
+        servers().forEach(server -> server.evict(group, clientId -> clientId.contains(host)));
+    }
+
     /** Returns the disks whose replica is serving. Does not block. */
     public Set<Disk> servingDisks() {
         return serving().keySet();

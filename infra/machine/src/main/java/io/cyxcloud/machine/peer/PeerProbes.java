@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocket;
@@ -59,6 +60,7 @@ public final class PeerProbes {
     private volatile boolean lacksQuorum;
     private volatile Supplier<Vote> vote = () -> Vote.NONE;
     private volatile Supplier<WriteShare> share = () -> WriteShare.UNKNOWN;
+    private volatile Consumer<Integer> onExcluded = _ -> {};
 
     // Guarded by this.
     private final Connectivity connectivity;
@@ -85,6 +87,11 @@ public final class PeerProbes {
         listeners.add(listener);
     }
 
+    /** Sets what each tick does for each excluded machine, given its number. It must not block. */
+    public void whileExcluded(Consumer<Integer> action) {
+        onExcluded = action;
+    }
+
     /** Returns whether this machine must leave its work to the others. */
     public synchronized boolean isExcluded() {
         return connectivity.isExcluded();
@@ -106,6 +113,10 @@ public final class PeerProbes {
 
     synchronized List<String> problems() {
         return connectivity.problems();
+    }
+
+    private synchronized List<Integer> excluded() {
+        return connectivity.excluded();
     }
 
     void start(InetSocketAddress address) {
@@ -173,6 +184,7 @@ public final class PeerProbes {
             if (tick(peers.keySet(), logHosts, vote.get(), ownShare)) {
                 listeners.forEach(Thread.ofPlatform().daemon().name("peer-exclusion")::start);
             }
+            excluded().forEach(onExcluded);
             List<String> problems = problems();
             if (!problems.equals(logged)) {
                 LOG.info("{}", problems.isEmpty() ? "all links work" : String.join("; ", problems));

@@ -20,6 +20,7 @@ import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.selection.core.SpreadRules;
 import io.cyxcloud.placement.selection.core.StandardClass;
+import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.BoundedRocksDb;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -97,6 +98,8 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         context.healthChecks().expect(RoleKind.GATEWAY.command());
         var _ = context.healthChecks().register(HealthChecks.NETWORK, probes::ownProblem);
         var _ = context.healthChecks().register(HealthChecks.REJOIN, this::rejoinProblem);
+        // If the coordinator was on that machine, its successor would wait for a whole session.
+        probes.whileExcluded(machine -> log.evict(PlacementService.applicationId(), machine));
     }
 
     /**

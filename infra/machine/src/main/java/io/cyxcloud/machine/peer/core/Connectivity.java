@@ -138,6 +138,15 @@ public final class Connectivity {
         return isExcluded;
     }
 
+    /** Returns the machines whose own recent reports say that they are excluded. */
+    public List<Integer> excluded() {
+        return reports.values().stream()
+                .map(Relayed::report)
+                .filter(LinkReport::isExcluded)
+                .map(LinkReport::machine)
+                .toList();
+    }
+
     /** Returns whether this machine needs another for the log's quorum, and hears from none. */
     public boolean isCutOff() {
         return position == Position.ALONE

@@ -59,6 +59,7 @@ class ConnectivityTest {
                                 .containsExactly(
                                         "the link between m2 and m3 has failed",
                                         "machine m2 is excluded until its links are stable"));
+        assertThat(machines).allSatisfy(one -> assertThat(one.excluded()).containsExactly(2));
         paused.add(3);
         assertThat(run(8)).containsExactly(2);
         assertThat(machine(1).problems()).containsExactly("machine m3 is unreachable from m1");
