@@ -110,7 +110,7 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
                                 close(Duration.ZERO);
                                 return true;
                             },
-                            Thread::startVirtualThread);
+                            Thread.ofPlatform().daemon().name("flush-timeout")::start);
             try {
                 super.flush();
             } finally {

@@ -391,8 +391,7 @@ final class MinioStatement {
                             new Scope(resources.buckets(), scope.conditions()),
                             new Scope(resources.objects(), scope.conditions()));
             for (Action action : group) {
-                // An action on objects can have the buckets' patterns, and must not get the
-                // objects'.
+                // An object's ACL follows the buckets' patterns, so it must not get the objects'.
                 boolean joins =
                         scope.equals(action.onObject() ? pair.getLast() : pair.getFirst())
                                 && groups.keySet().containsAll(pair);
