@@ -33,8 +33,10 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +55,7 @@ public final class RawS3Client implements AutoCloseable {
 
     private static final int CONNECT_MS_MAX = 10_000;
     private static final int CONNECTIONS_MAX = 64;
+    private static final int WRITES_IN_FLIGHT_MAX = 4;
     private static final int FILE_PIECE_BYTES = 256 << 10;
 
     /** Below the time after which servers close an idle connection. */
@@ -295,6 +298,7 @@ public final class RawS3Client implements AutoCloseable {
             // The last piece is held back until the source has ended at the right length.
             Buffer held = Buffer.buffer();
             long readBytes = 0;
+            Queue<Future<Void>> writes = new ArrayDeque<>();
             for (Buffer next = body.next(); next != null; next = body.next()) {
                 readBytes += next.length();
                 if (readBytes > sizeBytes || exchange.response().isComplete()) {
@@ -302,7 +306,10 @@ public final class RawS3Client implements AutoCloseable {
                 }
                 meter.count(next.length());
                 if (held.length() > 0) {
-                    var _ = ResponseStream.await(exchange.request().write(held).otherwiseEmpty());
+                    writes.add(exchange.request().write(held).otherwiseEmpty());
+                }
+                if (writes.size() == WRITES_IN_FLIGHT_MAX) {
+                    var _ = ResponseStream.await(writes.remove());
                 }
                 held = next;
             }

@@ -25,7 +25,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads an HTTP response from a thread that may block. Not thread-safe. */
 public final class ResponseStream extends InputStream {
     static final int IDLE_SECONDS_MAX = 180;
-    private static final int ERROR_BUFFERS_AHEAD = 8;
+
+    /**
+     * Spares a small response any further switch of threads. Also, a server that rejects an upload
+     * may close the connection, which fails a response that is not read yet.
+     */
+    private static final int BUFFERS_AHEAD = 8;
+
+    private static final int BUFFERS_PER_FETCH = BUFFERS_AHEAD / 2;
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
     /** Lets the event loop deliver what has already arrived. */
@@ -34,12 +41,13 @@ public final class ResponseStream extends InputStream {
     private final Context context;
     private final HttpClientResponse response;
 
-    /** Holds one requested buffer, and then the end or a failure. An empty buffer is the end. */
+    /** Holds the requested buffers, and then the end or a failure. An empty buffer is the end. */
     private final BlockingQueue<Future<Buffer>> arrived = new LinkedBlockingQueue<>();
 
     private volatile boolean complete;
     private Buffer current = Buffer.buffer();
     private int position;
+    private int takenCount;
     private boolean ended;
 
     /** Call it on the response's event loop, before the first buffer arrives. */
@@ -62,10 +70,7 @@ public final class ResponseStream extends InputStream {
                     complete = true;
                     arrived.add(Future.succeededFuture(Buffer.buffer()));
                 });
-        // A server that rejects an upload may close the connection, which fails a paused response.
-        if (response.statusCode() / 100 != 2) {
-            response.fetch(ERROR_BUFFERS_AHEAD);
-        }
+        response.fetch(BUFFERS_AHEAD);
     }
 
     /** Opens a request on an event loop, and sends it without a body. */
@@ -160,11 +165,13 @@ public final class ResponseStream extends InputStream {
 
     private boolean fill() throws IOException {
         if (!ended && position == current.length()) {
-            context.runOnContext(_ -> {
-                if (!complete) {
-                    response.fetch(1);
-                }
-            });
+            if (++takenCount % BUFFERS_PER_FETCH == 0) {
+                context.runOnContext(_ -> {
+                    if (!complete) {
+                        response.fetch(BUFFERS_PER_FETCH);
+                    }
+                });
+            }
             try {
                 Future<Buffer> next = arrived.poll(IDLE_SECONDS_MAX, TimeUnit.SECONDS);
                 if (next == null) {
