@@ -104,13 +104,8 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
         public void flush() {
             var timer =
                     new CompletableFuture<Boolean>().orTimeout(flushMsMax, TimeUnit.MILLISECONDS);
-            CompletableFuture<Boolean> isClosed =
-                    timer.exceptionallyAsync(
-                            _ -> {
-                                close(Duration.ZERO);
-                                return true;
-                            },
-                            Thread.ofPlatform().daemon().name("flush-timeout")::start);
+            // exceptionallyAsync would start a thread after every flush, even a timely one.
+            CompletableFuture<Boolean> isClosed = timer.exceptionallyCompose(_ -> closeAsync());
             try {
                 super.flush();
             } finally {
@@ -120,6 +115,15 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
                 throw new TaskMigratedException(
                         "the log acknowledged no flush within " + flushMsMax + " ms");
             }
+        }
+
+        private CompletableFuture<Boolean> closeAsync() {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        close(Duration.ZERO);
+                        return true;
+                    },
+                    Thread.ofPlatform().daemon().name("flush-timeout")::start);
         }
 
         /** The error of Kafka 4.2.2 for a timeout just before the commit would end the thread. */
