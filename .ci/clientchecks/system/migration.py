@@ -22,7 +22,7 @@ from clientchecks.harness import (
 )
 from clientchecks.system.large import large_object_checks
 from clientchecks.system.mc_admin import mc_admin_checks
-from clientchecks.system.policies import PolicyComparison
+from clientchecks.system.policies import PolicyComparison, PolicySweep
 from clientchecks.system.replication import replication_checks
 from clientchecks.system.stores import ROOT, SECRET, Store, eventually, program, repeating
 from clientchecks.system.tools import find_boto3, isolate
@@ -66,6 +66,8 @@ def migration_checks(work):
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
         target.kill()
     if LONG:
+        with Store(boto3, "cyxcloud", work) as target, Store(boto3, "minio", work) as source:
+            check("migration: each policy element decides as in MinIO", PolicySweep(FromMinio(source, target)).run)
         large_object_checks(boto3, work)
 
 

@@ -9,6 +9,7 @@ import collections
 import contextlib
 import hashlib
 import http.client
+import itertools
 import json
 import os
 import random
@@ -22,6 +23,7 @@ from clientchecks.system.stores import ROOT, SECRET, eventually
 
 USERS, PUBLIC_BUCKETS, REQUESTS_PER_CALLER = (120, 8, 45) if LONG else (12, 1, 22)
 DECISIONS_MIN = 5000 if LONG else 300
+DIFFERENCES_SHOWN_MAX = 5
 BUCKETS = ["pol-a", "pol-logs"]
 TENANT = "pol-last"  # a user and its bucket, which no imported policy may reach
 ARN = "arn:aws:s3:::"
@@ -172,13 +174,22 @@ def statement(chance, effect, bucket=None):
     return result
 
 
+def allow_all(bucket):
+    wide = {"Effect": "Allow", "Action": ["s3:*"], "Resource": [f"{ARN}{bucket or ''}*"]}
+    return wide | ({"Principal": {"AWS": ["*"]}} if bucket else {})
+
+
 def policy(chance, bucket=None):
     statements = [statement(chance, "Allow", bucket) for _ in range(chance.randint(1, 3))]
     if chance.random() < 0.5:  # so that the Denies decide
-        wide = {"Effect": "Allow", "Action": ["s3:*"], "Resource": [f"{ARN}{bucket or ''}*"]}
-        statements.append(wide | ({"Principal": {"AWS": ["*"]}} if bucket else {}))
+        statements.append(allow_all(bucket))
     statements += [statement(chance, "Deny", bucket) for _ in range(chance.randint(0, 2))]
     return {"Version": "2012-10-17", "Statement": statements}
+
+
+def is_comparable(caller, key, request):
+    """As on AWS, no policy lets an anonymous caller create a bucket. MinIO has no versions of a directory's key."""
+    return (caller.key or request.actions != "CreateBucket") and (key != "dir/" or "=" not in request.line)
 
 
 def lost_actions(report):
@@ -255,6 +266,7 @@ class PolicyComparison:
     def run(self):
         print(f"     seed {self.seed}", flush=True)
         self.source.start()
+        self.target.start()
         public = self.create_buckets()
         callers = self.create_users(public)
         callers += [Caller(None, "nobody", [bucket], [bucket], text) for bucket, text in public.items()]
@@ -273,11 +285,13 @@ class PolicyComparison:
             if caller.key:
                 self.compare_listings(caller)
 
+    def bucket_policies(self):
+        return {f"pol-open{i}": policy(self.chance, f"pol-open{i}") for i in range(PUBLIC_BUCKETS)}
+
     def create_buckets(self):
         """Returns the policies of the buckets that have one."""
-        names = [f"pol-open{i}" for i in range(PUBLIC_BUCKETS)]
-        public = {name: json.dumps(policy(self.chance, name)) for name in names}
-        for bucket in BUCKETS + names:
+        public = {name: json.dumps(document) for name, document in self.bucket_policies().items()}
+        for bucket in [*BUCKETS, *public]:
             self.migration.bucket(bucket, versioned=True)
         for bucket in BUCKETS:  # Only the others need a migration, which is slower.
             self.target.s3.create_bucket(Bucket=bucket)
@@ -310,29 +324,31 @@ class PolicyComparison:
                 own[service] = json.dumps(policy(self.chance)) if i % 8 == 0 else ""
                 text = callers[-1].text + own[service]
                 callers.append(callers[-1]._replace(key=service, subjects=subjects, text=text))
+        self.import_into_minio(assets)
+        path = self.source.directory + ".service.json"
+        for caller in callers:
+            if caller.key != caller.name:
+                keys = ["--access-key", caller.key, "--secret-key", SECRET]
+                if own[caller.key]:
+                    write(path, own[caller.key].encode())
+                    keys += ["--policy", path]
+                self.migration.mc("admin", "user", "svcacct", "add", "old", caller.name, *keys)
+        return callers
+
+    def import_into_minio(self, assets):
         path = self.source.directory + ".import.zip"
         with zipfile.ZipFile(path, "w") as archive:
             for name, content in assets.items():
                 archive.writestr(f"iam-assets/{name}.json", json.dumps(content))
         self.migration.mc("admin", "cluster", "iam", "import", "old", path)
-        for caller in callers:
-            if caller.key != caller.name:
-                keys = ["--access-key", caller.key, "--secret-key", SECRET]
-                if own[caller.key]:
-                    write(path + ".json", own[caller.key].encode())
-                    keys += ["--policy", path + ".json"]
-                self.migration.mc("admin", "user", "svcacct", "add", "old", caller.name, *keys)
-        return callers
 
     def cases(self, caller):
         """Yields the arguments of Side.allows."""
         for _ in range(REQUESTS_PER_CALLER):
             on_object = self.chance.random() < 0.65
             requests = OBJECT_REQUESTS if on_object else BUCKET_REQUESTS
-            # As on AWS, no policy lets an anonymous caller create a bucket.
-            request = self.chance.choice([one for one in requests if caller.key or one.actions != "CreateBucket"])
-            # MinIO has no versions of a key that ends with a slash.
-            keys = [key for key in TAGS if key != "dir/" or "=" not in request.line]
+            request = self.chance.choice([one for one in requests if is_comparable(caller, None, one)])
+            keys = [key for key in TAGS if is_comparable(caller, key, request)]
             headers = request.headers | self.chance.choice([{}, {"Referer": "site"}])
             bucket = self.chance.choice(caller.buckets)
             yield caller, bucket, self.chance.choice(keys) if on_object else None, request, headers
@@ -371,5 +387,61 @@ class PolicyComparison:
                 change = "gains" if here else "silently loses"
                 wrong.append(f"{caller.key} {change} {request.line} on {bucket}/{key} {headers}: {caller.text}")
         print(f"     {len(cases)} decisions: {dict(counts)}", flush=True)
-        require(not wrong, f"seed {self.seed}: {len(wrong)} differences\n" + "\n".join(wrong[:5]))
+        require(not wrong, f"seed {self.seed}: {len(wrong)} differences\n" + "\n".join(wrong[:DIFFERENCES_SHOWN_MAX]))
         require(len(cases) >= DECISIONS_MIN and counts["allowed"] and counts["denied"], "too few decisions")
+
+
+class PolicySweep(PolicyComparison):
+    """Tries each action, condition and resource alone, as an Allow and as a Deny, and samples nothing.
+
+    A generated policy rarely meets the one request in which its condition matters.
+    """
+
+    def __init__(self, migration):
+        super().__init__(migration)
+        self.elements = {}  # by the name of the user or the bucket
+
+    def policies(self, prefix, is_public):
+        elements = [{"Action": [f"s3:{name}"]} for name in sorted({*OBJECT_ACTIONS, *BUCKET_ACTIONS})]
+        for action, conditions in ({"*": GLOBAL_CONDITIONS} | CONDITIONS).items():
+            for name, (operator, key, value) in itertools.product(sorted({action, "*"}), conditions):
+                elements.append({"Action": [f"s3:{name}"], "Condition": {operator: {key: [value]}}})
+        for field in ["Resource"] if is_public else ["Resource", "NotResource"]:
+            elements += [{field: pattern} for pattern in sorted({*(PUBLIC_RESOURCES if is_public else RESOURCES)})]
+        policies = {}
+        for i, (element, effect) in enumerate(itertools.product(elements, ["Allow", "Deny"])):
+            name = f"{prefix}{i}"
+            wide = allow_all(name if is_public else None)
+            tested = wide | element | {"Effect": effect}
+            for field in element.keys() & {"Resource", "NotResource"}:
+                del tested["Resource"]
+                tested[field] = [ARN + element[field].replace("B", name if is_public else BUCKETS[0])]
+            policies[name] = {"Version": "2012-10-17", "Statement": [tested] + [wide] * (effect == "Deny")}
+            self.elements[name] = element
+        return policies
+
+    def bucket_policies(self):
+        return self.policies("pol-open", is_public=True)
+
+    def create_users(self, public):
+        policies = self.policies("pol-user", is_public=False)
+        users = {user: {"secretKey": SECRET, "status": "enabled"} for user in policies}
+        mappings = {user: {"version": 1, "policy": user} for user in policies}
+        self.import_into_minio({"users": users, "user_mappings": mappings, "policies": policies})
+        return [Caller(user, user, BUCKETS, [f"policy/{user}"], json.dumps(one)) for user, one in policies.items()]
+
+    def cases(self, caller):
+        element = self.elements[caller.key or caller.buckets[0]]
+        condition = str(element.get("Condition"))
+        targets = [(None, request) for request in BUCKET_REQUESTS]
+        keys = ["k", "dir/k", "x-logs"] if "ObjectTag" in condition else ["k"]
+        targets += itertools.product(keys, OBJECT_REQUESTS)
+        targets = [(caller.buckets[0], *target) for target in targets]
+        if "Action" not in element:
+            reads = [one for one in OBJECT_REQUESTS if one.line in ("GET ", "GET ?acl=")]
+            targets += itertools.product(caller.buckets, TAGS, reads)
+            targets += itertools.product(caller.buckets[1:], [None], BUCKET_REQUESTS[:1])
+        for headers in [{}, {"Referer": "site"}] if "Referer" in condition else [{}]:
+            for bucket, key, request in targets:
+                if is_comparable(caller, key, request):
+                    yield caller, bucket, key, request, request.headers | headers
