@@ -53,6 +53,10 @@ record MinioOperation(String name, Set<Action> actions, Pattern keys, boolean se
         return new MinioOperation(name, actions, Pattern.compile(String.join("|", keys)), false);
     }
 
+    static boolean testsTags(MinioCondition condition) {
+        return condition.key().matches(TAGS);
+    }
+
     /** Returns whether MinIO can decide a condition differently for an action of this operation. */
     boolean affects(Action action, MinioCondition condition) {
         return actions.contains(action) && keys.matcher(condition.key()).matches();

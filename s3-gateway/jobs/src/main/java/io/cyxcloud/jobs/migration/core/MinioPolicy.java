@@ -30,6 +30,7 @@ public record MinioPolicy(List<ObjectNode> statements, List<String> losses) {
             List.of(
                     "these actions have no operation here, whichever wildcard allows them: "
                             + String.join(", ", MinioActions.WITHOUT_OPERATION),
+                    "unlike in MinIO, a value above 2,048 characters, or the age of a Signature Version 2 URL, satisfies no Allow's condition and every Deny's",
                     "unlike in MinIO, a write with If-Match needs s3:GetObject, and a missing key gets 403 without s3:ListBucket",
                     "unlike in MinIO, the header x-amz-bypass-governance-retention always needs its action, which does not include s3:PutObjectRetention",
                     "unlike in MinIO, an upload with an ACL that grants access needs s3:PutObjectAcl, and a tag count needs s3:GetObjectTagging");

@@ -284,6 +284,11 @@ final class MinioStatement {
             if (MinioActions.isCheckedOnBucket(action) && !resources.hasExactContents()) {
                 onLoss.accept(name, "MinIO checks it on the bucket, whose pattern has a wildcard");
             }
+            if (action == Action.PUT_OBJECT
+                    && conditions.stream().anyMatch(MinioOperation::testsTags)) {
+                onLoss.accept(
+                        "CopyObject", "under a condition on tags, a copy must replace the tags");
+            }
         }
         String reason = resources.reaches(action) ? difference(action) : null;
         if (reason != null) {

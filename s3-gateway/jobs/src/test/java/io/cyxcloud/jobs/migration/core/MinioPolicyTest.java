@@ -216,6 +216,17 @@ class MinioPolicyTest {
         assertThat(allows(policy.document(), "PutObject b/k OPERATION=UploadPart")).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Allow * *; Deny PutObject * StringEquals s3:RequestObjectTag/t=1",
+        "Allow PutObject * StringNotEquals s3:ExistingObjectTag/t=1",
+        "Allow PutObject * ForAllValues:StringEquals s3:RequestObjectTagKeys=t"
+    })
+    void reportsThatACopyCannotKeepItsTagsUnderAConditionOnThem(String statements) {
+        assertThat(MinioPolicy.translate(policy(statements), MinioCaller.USER).losses())
+                .anyMatch(loss -> loss.startsWith("loses CopyObject: "));
+    }
+
     @Test
     void aServiceAccountHasItsParentsName() {
         JsonNode original =
