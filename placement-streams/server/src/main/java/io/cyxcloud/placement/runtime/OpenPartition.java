@@ -39,7 +39,8 @@ public final class OpenPartition<R> {
     private long applied;
     private long waitCount;
     private Runnable onClose = () -> {};
-    private volatile boolean closing; // Written while holding the monitor.
+    private boolean rejectsWaits;
+    private volatile boolean closing;
     private boolean closed; // guarded by storeLock
 
     /**
@@ -69,7 +70,7 @@ public final class OpenPartition<R> {
     public CompletableFuture<Void> whenApplied(long offset) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
-            if (closing) {
+            if (rejectsWaits) {
                 return CompletableFuture.failedFuture(new NotServedException(partition));
             }
             waitCount++;
@@ -245,15 +246,23 @@ public final class OpenPartition<R> {
         onClose = action;
     }
 
-    public void close() {
-        onClose.run();
+    /**
+     * Fails all current and later waits with {@link NotServedException}. Any thread may call it.
+     */
+    public void rejectWaits() {
         List<Waiter> pending;
         synchronized (this) {
-            closing = true;
+            rejectsWaits = true;
             pending = List.copyOf(waiters);
             waiters.clear();
         }
         pending.forEach(w -> w.done().completeExceptionally(new NotServedException(partition)));
+    }
+
+    public void close() {
+        onClose.run();
+        closing = true;
+        rejectWaits();
         storeLock.writeLock().lock();
         try {
             closed = true; // No read is in progress, and none can start.

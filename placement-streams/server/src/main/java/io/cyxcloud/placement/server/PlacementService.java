@@ -348,6 +348,7 @@ public final class PlacementService implements LocalInstance, AutoCloseable {
      */
     public void abandon() {
         isAbandoned = true;
+        served.abandon();
         folds.abandon(streams -> requireNonNull(clients).abandon(streams));
         Thread.ofPlatform().daemon().name("placement-close").start(this::stop);
     }

@@ -129,6 +129,14 @@ public final class ServedPartitions {
         return inputs;
     }
 
+    /**
+     * Sends waiting requests to the next owner, because the tasks may never apply or close again.
+     * Does not block.
+     */
+    public void abandon() {
+        inputs().values().forEach(OpenPartition::rejectWaits);
+    }
+
     /** Returns the last applied offset of each served partition of a table. */
     public Map<Integer, Long> applied(MetadataTable table) {
         Map<Integer, Long> applied = new TreeMap<>();

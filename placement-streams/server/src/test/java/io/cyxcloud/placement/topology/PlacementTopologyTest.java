@@ -85,6 +85,7 @@ import io.cyxcloud.placement.object.core.Given;
 import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.runtime.FoldLimits;
+import io.cyxcloud.placement.runtime.NotServedException;
 import io.cyxcloud.placement.runtime.SourceSeek;
 import io.cyxcloud.placement.store.live.TemporaryStores;
 import java.nio.charset.StandardCharsets;
@@ -202,6 +203,19 @@ class PlacementTopologyTest {
                         AvroCodec.forEvents(Topics.OBJECT_EVENTS.valueType())
                                 .decode(events.get(1).value()))
                 .isInstanceOf(ObjectCommitted.class);
+    }
+
+    @Test
+    void noRequestWaitsForAnAbandonedTask() {
+        List<CompletableFuture<Void>> waits = new ArrayList<>();
+        served.inputs().values().forEach(open -> waits.add(open.whenApplied(9)));
+        served.abandon();
+        served.inputs().values().forEach(open -> waits.add(open.whenApplied(9)));
+
+        assertThat(waits)
+                .hasSize(10)
+                .extracting(CompletableFuture::exceptionNow)
+                .hasOnlyElementsOfType(NotServedException.class);
     }
 
     @Test
