@@ -1,12 +1,9 @@
 package io.cyxcloud.kafka.broker;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +34,6 @@ import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.QuorumConfig;
-import org.apache.kafka.server.ServerSocketFactory;
 import org.apache.kafka.server.fault.FaultHandler;
 import org.apache.kafka.server.fault.LoggingFaultHandler;
 import org.apache.kafka.server.metrics.KafkaYammerMetrics;
@@ -86,7 +82,7 @@ public final class ReplicaServer {
     private final SharedServer shared;
     private final ControllerServer controller;
     private final kafka.server.BrokerServer broker;
-    private final Sockets sockets = new Sockets();
+    private final ReplicaSockets sockets = new ReplicaSockets();
     private final DormantThreads dormant = new DormantThreads();
     private final Map<String, Long> failedFetches = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> metadataLoaded = new CompletableFuture<>();
@@ -398,35 +394,5 @@ public final class ReplicaServer {
 
         @Override
         public void close() {}
-    }
-
-    private static final class Sockets implements ServerSocketFactory {
-        private final List<ServerSocketChannel> opened = new ArrayList<>();
-        private boolean closed;
-
-        @Override
-        public synchronized ServerSocketChannel openServerSocket(
-                String listener, InetSocketAddress address, int backlog, int receiveBufferBytes)
-                throws IOException {
-            if (closed) {
-                throw new IOException("the log replica is stopping");
-            }
-            ServerSocketChannel socket =
-                    ServerSocketFactory.INSTANCE.openServerSocket(
-                            listener, address, backlog, receiveBufferBytes);
-            opened.add(socket);
-            return socket;
-        }
-
-        synchronized void close() {
-            closed = true;
-            for (ServerSocketChannel socket : opened) {
-                try {
-                    socket.close();
-                } catch (IOException e) {
-                    LOG.warn("failed to close a port of a log replica: {}", e.toString());
-                }
-            }
-        }
     }
 }
