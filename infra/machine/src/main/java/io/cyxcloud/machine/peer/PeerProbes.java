@@ -87,7 +87,7 @@ public final class PeerProbes {
         listeners.add(listener);
     }
 
-    /** Sets what each tick does for each excluded machine, given its number. It must not block. */
+    /** Sets the callback that each tick gives each excluded machine's number. It must not block. */
     public void whileExcluded(Consumer<Integer> action) {
         onExcluded = action;
     }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * if the disks are new. Everything that can be checked is checked before the first write.
  *
  * @param isFounded whether this start has created the cluster
- * @param held what {@link #close} releases
+ * @param held the resources that {@link #close} releases
  */
 record MachineFiles(
         DiskSet disks,

@@ -138,7 +138,7 @@ public final class Connectivity {
         return isExcluded;
     }
 
-    /** Returns the machines whose own recent reports say that they are excluded. */
+    /** Returns the machines that recently reported themselves as excluded. */
     public List<Integer> excluded() {
         return reports.values().stream()
                 .map(Relayed::report)
