@@ -9,6 +9,7 @@ import java.util.Map;
 import org.apache.avro.Schema;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("SameNameButDifferent") // Both releases need the same Avro names.
 class SchemaDowngradeTest {
     private static final String OLD =
             """

@@ -178,14 +178,14 @@ class SmallHeapTest {
     }
 
     private static String listing(int page) {
-        String entry =
-                "<Contents><Key>%s%d-%d</Key><ETag>e</ETag><Size>7</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Contents>";
         return "<R><IsTruncated>%s</IsTruncated><NextContinuationToken>%d</NextContinuationToken>%s</R>"
                 .formatted(
                         page < PAGES,
                         page,
                         IntStream.range(0, PAGE)
-                                .mapToObj(i -> entry.formatted(PADDING, page, i))
+                                .mapToObj(i ->
+                                        "<Contents><Key>%s%d-%d</Key><ETag>e</ETag><Size>7</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Contents>"
+                                                .formatted(PADDING, page, i))
                                 .collect(Collectors.joining()));
     }
 }

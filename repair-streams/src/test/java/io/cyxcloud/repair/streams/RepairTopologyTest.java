@@ -320,7 +320,7 @@ class RepairTopologyTest {
                 };
         RepairTable table = new RepairTable(store);
         for (int tick = 0; tick < 10; tick++) {
-            assertThat(table.due(Urgency.values()[0], NOW_MS + tick, 1)).isEmpty();
+            assertThat(table.due(Urgency.LAST, NOW_MS + tick, 1)).isEmpty();
         }
         assertThat(scans).hasSize(1);
 

@@ -885,11 +885,11 @@ class IamIT {
     @Test
     void trustInTheAccountNeedsAnAllowAndTrustInANameNeedsItsHolder() {
         AccessKey bob = user("bob");
-        String trust =
-                "{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":{\"AWS\":\"%s\"},\"Action\":\"sts:AssumeRole\"}}";
         Function<String, Role> trusting =
                 who -> {
-                    String document = trust.formatted(AccountId.iamArn(ROOT.ownerId(), who));
+                    String document =
+                            "{\"Statement\":{\"Effect\":\"Allow\",\"Principal\":{\"AWS\":\"%s\"},\"Action\":\"sts:AssumeRole\"}}"
+                                    .formatted(AccountId.iamArn(ROOT.ownerId(), who));
                     String name = who.replace('/', '-');
                     return root.createRole(b -> b.roleName(name).assumeRolePolicyDocument(document))
                             .role();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.http.SdkHttpMethod;
 import software.amazon.awssdk.http.SdkHttpRequest;
 
+@SuppressWarnings("NullAway.Init") // the test sets the fields
 class PackingBackpressureIT {
     private final Metadata metadata = new InMemoryPlacement().metadata();
     private volatile StoredSize unpacked = new StoredSize(1, 1L << 30);

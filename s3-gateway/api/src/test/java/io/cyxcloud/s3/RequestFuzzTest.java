@@ -151,7 +151,8 @@ class RequestFuzzTest {
                     // The last chunk has no line of data.
                     ByteBuffer in =
                             ISO_8859_1.encode(body.replaceFirst("(\n0;.*\r\n)\r\n(?=.)", "$1"));
-                    var mode = PayloadMode.Streaming.values()[Math.floorMod(input[0], 3)];
+                    var modes = PayloadMode.Streaming.values();
+                    var mode = modes[Math.floorMod(input[0], modes.length)];
                     ByteBuffer out = ByteBuffer.allocate(input[1] & 0xff);
                     var decoder =
                             new AwsChunkedDecoder(

@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.compatibility;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.backup.format.LogExport;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates a {@link Recording}. The build does not run it; {@code .ci/record} does. */
+@SuppressWarnings("NullAway.Init") // the test sets the fields
 class ClusterRecorder {
     private static final long ARCHIVE_BYTES_MAX = 1_500_000;
 
@@ -163,7 +165,9 @@ class ClusterRecorder {
         send(request);
         String show =
                 "ADMIN /jobs/show?id=" + URLEncoder.encode(field("/id"), StandardCharsets.UTF_8);
-        await(request, () -> !send(show).fields().get("/state").contains("RUNNING"));
+        await(
+                request,
+                () -> !requireNonNull(send(show).fields().get("/state")).contains("RUNNING"));
         assertThat(last.fields().get("/state")).as(last.body()).containsExactly("FINISHED");
     }
 

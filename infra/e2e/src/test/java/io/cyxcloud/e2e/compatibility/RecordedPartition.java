@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.compatibility;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketCommand;
@@ -92,9 +93,11 @@ record RecordedPartition(
                 .as("replies of %s", this)
                 .containsAll(replies.keySet());
         replies.forEach((offset, reply) ->
-                requireSame("reply " + offset, reply, replayed.replies.get(offset)));
+                requireSame(
+                        "reply " + offset, reply, requireNonNull(replayed.replies.get(offset))));
         assertThat(replayed.rows.keySet()).as("rows of %s", this).isEqualTo(rows.keySet());
-        rows.forEach((key, row) -> requireSame("row " + key, row, replayed.rows.get(key)));
+        rows.forEach((key, row) ->
+                requireSame("row " + key, row, requireNonNull(replayed.rows.get(key))));
         // The digest covers the rows' encoding, which an added field changes.
         if (rows.keySet().stream()
                 .allMatch(key -> Arrays.equals(rows.get(key), replayed.rows.get(key)))) {
@@ -130,7 +133,7 @@ record RecordedPartition(
 
     /** Returns the decoded value, or the record itself if it is padding. */
     static Object value(LoggedRecord record) {
-        if (record.value().size() == 0) {
+        if (requireNonNull(record.value()).size() == 0) {
             return record;
         }
         Topic<?> topic =

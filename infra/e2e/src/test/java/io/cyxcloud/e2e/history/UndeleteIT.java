@@ -100,8 +100,9 @@ class UndeleteIT {
         objects.put("key", 100);
         objects.delete("key");
         String deny =
-                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:PutObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}";
-        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny.formatted(bucket))).join();
+                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:PutObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}"
+                        .formatted(bucket);
+        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny)).join();
         String output = run(1, "undelete", location);
         assertThat(output).doesNotContain("--recursive");
         s3.deleteBucketPolicy(b -> b.bucket(bucket)).join();
@@ -119,8 +120,9 @@ class UndeleteIT {
         assertThat(run(1, "rb", "--force", location)).contains("has snapshots");
         run(0, "bucket", "snapshot", "delete", bucket, "one", "--yes");
         String deny =
-                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:DeleteObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}";
-        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny.formatted(bucket))).join();
+                "{\"Statement\":{\"Effect\":\"Deny\",\"Principal\":\"*\",\"Action\":\"s3:DeleteObject\",\"Resource\":\"arn:aws:s3:::%s/*\"}}"
+                        .formatted(bucket);
+        s3.putBucketPolicy(b -> b.bucket(bucket).policy(deny)).join();
 
         assertThat(run(1, "rb", "--force", location)).contains("could not be deleted", "undelete");
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -238,7 +239,7 @@ class CheckpointIT {
             StoreImage image = saved.getKey();
             if (image.store().equals(store) && image.partition() == partition) {
                 for (StateRow row : saved.getValue()) {
-                    sink.accept(row.key().toArray(), row.value().toArray());
+                    sink.accept(row.key().toArray(), requireNonNull(row.value()).toArray());
                 }
                 return OptionalLong.of(image.changelogOffset());
             }

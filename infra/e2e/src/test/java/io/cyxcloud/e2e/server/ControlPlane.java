@@ -18,6 +18,7 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /** A real etcd, API server and controller manager, from the PATH. For one thread. */
+@SuppressWarnings("InlineFormatString") // Scripts read better as constants.
 final class ControlPlane implements AutoCloseable {
     private static final String PREPARE =
             """

@@ -95,9 +95,11 @@ final class DiskTheft {
         StringBuilder content = new StringBuilder();
         byte[] empty = new byte[1 << 16];
         try (var in = Files.newInputStream(file)) {
-            for (byte[] block; (block = in.readNBytes(empty.length)).length > 0; ) {
+            byte[] block;
+            do {
+                block = in.readNBytes(empty.length);
                 content.append(Arrays.equals(block, empty) ? "" : new String(block, ISO_8859_1));
-            }
+            } while (block.length > 0);
         }
         return content.toString();
     }

@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -62,7 +63,7 @@ class FileSystemsTest {
     @Test
     void powerCutKeepsOnlyWhatWasSynced() throws IOException {
         Path flipped = write("damaged/file");
-        FileDamage.FLIPPED.applyToTree(flipped.getParent(), 1, new Random(1));
+        FileDamage.FLIPPED.applyToTree(requireNonNull(flipped.getParent()), 1, new Random(1));
         Path appended = write("new/directory/appended");
         Path overwritten = write("overwritten");
         Path replaced = write("replaced");
@@ -135,7 +136,7 @@ class FileSystemsTest {
     void deletingShardsFreesAFullDisk() throws IOException {
         Path directory = root.resolve("volume/shards");
         if (type == DiskImage.Type.BTRFS) { // It has a device number, but no mount.
-            Shell.script("btrfs subvolume create $1", directory.getParent());
+            Shell.script("btrfs subvolume create $1", requireNonNull(directory.getParent()));
         }
         ChunkId chunk = new ChunkId(new StreamId(new UUID(1, 1)), 0);
         EngineConfig config = EngineConfig.ofCapacity(1L << 30);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 @Tag("long")
+@SuppressWarnings("InlineFormatString") // Scripts read better as constants.
 class KubernetesIT {
     private static final String CHART = "../dist/deploy/helm";
     private static final String HELM = "helm upgrade --install cyxcloud " + CHART;

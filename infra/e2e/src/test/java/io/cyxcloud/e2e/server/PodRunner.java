@@ -26,6 +26,7 @@ import org.awaitility.Awaitility;
  * them, in {@link Container}s, and reports their readiness. Each pod gets a new address. It acts
  * only during {@link #await}, and restarts no container. For one thread.
  */
+@SuppressWarnings("InlineFormatString") // Scripts read better as constants.
 final class PodRunner implements AutoCloseable {
     private static final String SERVER = "/spec/containers/0";
     private static final String STATUS =

@@ -1,5 +1,6 @@
 package io.cyxcloud.e2e.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.e2e.server.ServerCluster.Machine;
@@ -169,7 +170,7 @@ class SoakIT {
     private void sample(TestServer server, int number) throws Exception {
         double minute = minute();
         long pid = server.process().pid();
-        Path directory = server.disks().getFirst().getParent();
+        Path directory = requireNonNull(server.disks().getFirst().getParent());
         Path details = OUTPUT.resolve("%s-%05.0fs.txt".formatted(server, 60 * minute));
         Shell.script(DETAILS, System.getProperty("java.home"), pid, directory, details);
         Matcher heap =

@@ -55,8 +55,6 @@ class TransfersTest {
     private static final Remote BUCKET = new Remote("bucket", "");
     private static final String ANNOTATED =
             "<AnnotationList><Annotations><E><AnnotationName>n</AnnotationName></E></Annotations></AnnotationList>";
-    private static final String TAGGED =
-            "<Tagging><TagSet><Tag><Key>t</Key><Value>%s</Value></Tag></TagSet></Tagging>";
 
     private final Map<String, String> objects = new ConcurrentSkipListMap<>();
     private final AtomicReference<String> textAtCommit = new AtomicReference<>("");
@@ -648,7 +646,8 @@ class TransfersTest {
                     atRead.get().apply();
                 }
             }
-            if (exchange.getRequestHeaders().getFirst("x-amz-copy-source") instanceof String from) {
+            String from = exchange.getRequestHeaders().getFirst("x-amz-copy-source");
+            if (from != null) {
                 objects.put(key, objects.getOrDefault(from.replaceFirst("^/?bucket/", ""), ""));
                 response = "<Copied><ETag>%s</ETag></Copied>".formatted(etag(key));
                 String tagging = exchange.getRequestHeaders().getFirst("x-amz-tagging");
@@ -661,7 +660,11 @@ class TransfersTest {
             } else if (query.startsWith("annotation")) {
                 response = annotations.containsKey(key) ? ANNOTATED : "<AnnotationList/>";
             } else if (query.startsWith("tagging")) {
-                response = tags.containsKey(key) ? TAGGED.formatted(tags.get(key)) : "";
+                response =
+                        tags.containsKey(key)
+                                ? "<Tagging><TagSet><Tag><Key>t</Key><Value>%s</Value></Tag></TagSet></Tagging>"
+                                        .formatted(tags.get(key))
+                                : "";
             }
             var headers = exchange.getResponseHeaders();
             if (!query.startsWith("annotation")) {

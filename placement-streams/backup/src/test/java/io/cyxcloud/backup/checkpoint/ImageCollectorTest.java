@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -161,7 +162,7 @@ class ImageCollectorTest {
             backup.readRows(one.image(), (_, value) -> rows.add(value[0]));
             assertThat(rows).hasSize((int) cut).containsOnly((byte) images.size());
             assertThat(one.positions())
-                    .extracting(row -> row.value()[0])
+                    .extracting(row -> requireNonNull(row.value())[0])
                     .containsExactly(rows.getFirst());
             images.add(one.image());
         }

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -131,7 +132,8 @@ class ImageWriterTest {
             insert(1_000);
             checkpoint(Mode.ERASE);
         }
-        assertThat(backup.rows(image.runs().getLast().files()).next().key()).containsExactly(0, 1);
+        assertThat(requireNonNull(backup.rows(image.runs().getLast().files()).next()).key())
+                .containsExactly(0, 1);
     }
 
     @Test
@@ -260,7 +262,7 @@ class ImageWriterTest {
 
         assertThat(files.contents.values()).hasSize(4).allMatch(file -> file.length <= 2 << 20);
         assertThat(backup.checkpoint(name)).isEqualTo(manifest(1, 0));
-        files.contents.get(files.list("").getLast())[100]++;
+        requireNonNull(files.contents.get(files.list("").getLast()))[100]++;
         assertThatThrownBy(() -> backup.checkpoint(name)).isInstanceOf(OperatorException.class);
     }
 

@@ -32,6 +32,7 @@ class PassQueueTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // these passes ignore their context
     void eachLaterRequestIsErasedOnceWhileTheFirstPassWaits() throws Exception {
         List<Long> erased = new ArrayList<>();
         var queue = new PassQueue(new Waiting(0, erased), Duration.ofDays(1));

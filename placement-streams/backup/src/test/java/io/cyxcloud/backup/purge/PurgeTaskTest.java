@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class PurgeTaskTest {
     @Test
+    @SuppressWarnings("NullAway") // the task stops before it needs the missing parts
     void aRequestedPassBeginsOnlyAfterAGrowth() throws Exception {
         List<PurgeWaiting> waits = new ArrayList<>();
         Supplier<PurgeContext> contexts =

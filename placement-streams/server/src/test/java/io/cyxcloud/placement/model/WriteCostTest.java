@@ -154,6 +154,7 @@ class WriteCostTest implements MetadataRoute {
     }
 
     /** Returns a table's letter for each access per key. */
+    @SuppressWarnings("JdkObsolete") // The client's threads append concurrently.
     private String tables(Runnable step) {
         var lookups = new StringBuffer();
         var writes = new StringBuffer();

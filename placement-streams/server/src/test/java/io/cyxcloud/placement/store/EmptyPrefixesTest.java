@@ -22,13 +22,13 @@ class EmptyPrefixesTest {
         try (RocksStore store = RocksStore.open(directory, BoundedRocksDb.BUDGET_BYTES_MIN)) {
             unused.chars().forEach(table -> store.put(key(table, 2, 0), new byte[0]));
             for (int number = 0; number < 2_000; number++) {
-                for (char table : unused.toCharArray()) {
+                for (int table : unused.chars().toArray()) {
                     assertThat(store.get(key(table, 1, number))).isNull();
                 }
                 store.put(key('o', 1, number), null);
             }
             assertThat(store.missCount())
-                    .isLessThan(unused.length() * EmptyPrefixes.MISSES_PER_PROBE);
+                    .isLessThan((long) unused.length() * EmptyPrefixes.MISSES_PER_PROBE);
         }
     }
 

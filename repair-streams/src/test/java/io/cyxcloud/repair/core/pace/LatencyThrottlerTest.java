@@ -90,7 +90,7 @@ class LatencyThrottlerTest {
     @Test
     void yieldsToWritesUntilTheyEnd() {
         writesOnly = true;
-        neverThrottlesBelowTheFloor();
+        throttleToTheFloor();
         simulate(20, 0, 0);
         assertThat(foreground.throttle()).isEqualTo(BackgroundThrottle.FULL);
     }
@@ -121,6 +121,10 @@ class LatencyThrottlerTest {
 
     @Test
     void neverThrottlesBelowTheFloor() {
+        throttleToTheFloor();
+    }
+
+    private void throttleToTheFloor() {
         simulate(2 * MINUTE_S, 100, 0);
         simulate(2 * MINUTE_S, 100, 1_000);
         assertThat(foreground.throttle().ofCluster()).isEqualTo(ThrottleLimits.DEFAULT.floor());

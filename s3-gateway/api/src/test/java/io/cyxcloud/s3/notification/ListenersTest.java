@@ -30,10 +30,8 @@ class ListenersTest {
     void deliversExactlyTheChangesOfLaterCommands() throws InterruptedException {
         try (var one = listeners.subscribe("a", _ -> true)) {
             LongStream.range(0, 100).forEach(offset -> publish("k", offset));
-            assertThat(
-                            Stream.concat(
-                                    one.next(Duration.ZERO).stream(),
-                                    one.next(Duration.ZERO).stream()))
+            var firstBatch = one.next(Duration.ZERO);
+            assertThat(Stream.concat(firstBatch.stream(), one.next(Duration.ZERO).stream()))
                     .extracting(LoggedChange::sourceOffset)
                     .isEqualTo(LongStream.range(10, 100).boxed().toList());
         }

@@ -61,7 +61,8 @@ class InventoryDeliveryTest {
                 if (fails) {
                     throw new IOException("writes fail in this test");
                 }
-                if (rejections.get(report.bucket()) instanceof S3Error error) {
+                S3Error error = rejections.get(report.bucket());
+                if (error != null) {
                     throw error.failure();
                 }
                 written.add(report.bucket());

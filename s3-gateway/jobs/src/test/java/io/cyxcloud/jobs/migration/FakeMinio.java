@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An unversioned bucket with one page of small objects, which responds as MinIO 2025-01 was seen
@@ -142,7 +143,7 @@ final class FakeMinio implements AutoCloseable {
         return xml.finish();
     }
 
-    private void respond(HttpExchange exchange, String document, int statusIfNull)
+    private void respond(HttpExchange exchange, @Nullable String document, int statusIfNull)
             throws IOException {
         if (document == null) {
             fail(exchange, statusIfNull, "Unavailable");

@@ -66,6 +66,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -299,7 +300,7 @@ class TransitionPassTest {
     }
 
     private void setRule(
-            LifecycleRule.Expiration expiration, List<LifecycleTransition> transitions) {
+            LifecycleRule.@Nullable Expiration expiration, List<LifecycleTransition> transitions) {
         var rule =
                 new LifecycleRule(
                         "r",

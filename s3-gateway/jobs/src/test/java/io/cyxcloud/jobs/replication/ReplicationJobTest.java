@@ -117,7 +117,7 @@ class ReplicationJobTest {
     void aBusyBucketUsesBothWorkersUntilItHasCaughtUp() throws IOException {
         List.of(first, second, first).forEach(JobEngine::poll);
         assertThat(shares())
-                .map(job -> job.lease().owner().split("#")[0])
+                .map(job -> job.lease().owner().split("#", 2)[0])
                 .containsExactlyInAnyOrder("first", "second");
         putAll("3");
 

@@ -116,7 +116,7 @@ class IdentityDeciderTest {
                 new IdentityState(
                         null, user, true, 0, false, 3, (AccessKeyCreated) events.getLast());
         var id = Given.command(3);
-        Function<String, EditAccessKey> edit =
+        Function<@Nullable String, EditAccessKey> edit =
                 policy -> new EditAccessKey(id, KEY, null, policy, null, 300, null);
 
         assertThat(IdentityDecider.decide(state, edit.apply("new")).events())

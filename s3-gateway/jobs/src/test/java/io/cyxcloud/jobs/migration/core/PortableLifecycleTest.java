@@ -1,6 +1,7 @@
 package io.cyxcloud.jobs.migration.core;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.Lifecycle;
@@ -78,7 +79,7 @@ class PortableLifecycleTest {
         String text = document(elements);
         var portable = PortableLifecycle.of(XmlElement.parse(text.getBytes(UTF_8), null), text);
 
-        assertThat(parse(portable.document())).isEqualTo(parse(document(kept)));
+        assertThat(parse(requireNonNull(portable.document()))).isEqualTo(parse(document(kept)));
         assertThat(portable.losses())
                 .hasSize(loss.isEmpty() ? 0 : 1)
                 .allSatisfy(one -> assertThat(one).startsWith("rule r: ").contains(loss));
