@@ -192,8 +192,8 @@ class Bucket:
     def purge(self, key):
         self.store(key, [one for one in self.versions(key) if not one.upload])
         for point in self.points.values():
-            if point.objects.pop(key, None) or not point.is_snapshot:
-                point.purged.add(key)
+            point.objects.pop(key, None)
+            point.purged.add(key)  # Afterwards, nothing shows whether the point had the key.
 
     def expire(self, prefix, tag, noncurrent):
         """Applies a lifecycle rule under which every current, or every noncurrent, version is due."""
