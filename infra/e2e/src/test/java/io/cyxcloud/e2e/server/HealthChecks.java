@@ -63,9 +63,12 @@ final class HealthChecks {
      */
     void awaitExcludedWith(String disk, Machine machine) {
         awaitStatus(status -> {
-            assertThat(status.path("reasons").toString())
-                    .contains(disk, machine + " is excluded")
-                    .doesNotContain("did not respond");
+            assertThat(status.path("reasons").toString()).contains(disk, machine + " is excluded");
+            // The excluded machine's roles may need a metadata instance across the cut.
+            assertThat(status.path("reasons"))
+                    .map(JsonNode::asText)
+                    .filteredOn(reason -> reason.contains("did not respond"))
+                    .allMatch(reason -> reason.contains(" role of " + machine + " is not ready"));
             assertThat(
                             status.path("state").asText()
                                     + ": "
