@@ -304,6 +304,19 @@ class RequestFuzzTest {
     }
 
     @Test
+    void signingAllocatesNothingPerCharacter() {
+        var signing =
+                new FuzzTarget(
+                        1,
+                        List.of(),
+                        ERRORS,
+                        input -> KEY.sign(HeaderText.decode(new String(input, ISO_8859_1))));
+
+        assertThat(signing.accepts("a\u00b7".repeat(20_000))).isTrue();
+        assertThat(signing.accepts("a\u00b7".repeat(16_000).getBytes(UTF_8))).isTrue();
+    }
+
+    @Test
     void aDateBeyondTheRangeOfMillisecondsIsInvalid() {
         assertThat(HttpDate.parse("Sat, 01 Jan +400000000 00:00:00 GMT")).isNull();
     }

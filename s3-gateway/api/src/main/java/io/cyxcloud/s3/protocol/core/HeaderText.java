@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetEncoder;
+import java.nio.charset.CodingErrorAction;
 import java.util.Arrays;
 import java.util.List;
 
@@ -47,14 +50,15 @@ public final class HeaderText {
             return text.getBytes(ISO_8859_1);
         }
         ByteBuffer out = ByteBuffer.allocate(3 * text.length()); // UTF-8 needs up to 3 per char
-        text.codePoints()
-                .forEach(c -> {
-                    if (isEscape(c)) {
-                        out.put((byte) (c - ESCAPE_BASE));
-                    } else {
-                        out.put(Character.toString(c).getBytes(UTF_8));
-                    }
-                });
+        CharsetEncoder encoder = UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE);
+        CharBuffer in = CharBuffer.wrap(text);
+        for (int at = 0; at < text.length(); at++) {
+            if (isEscape(text.charAt(at))) {
+                encoder.encode(in.limit(at), out, true);
+                out.put((byte) (in.limit(at + 1).get() - ESCAPE_BASE));
+            }
+        }
+        encoder.encode(in.limit(text.length()), out, true);
         return Arrays.copyOf(out.array(), out.position());
     }
 
