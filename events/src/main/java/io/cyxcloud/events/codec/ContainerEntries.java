@@ -30,6 +30,7 @@ final class ContainerEntries {
     /** About the heap that a decoded value takes, however few bytes encode it. */
     static final int VALUE_BYTES = 32;
 
+    private static final int HEADER_ENTRIES_MAX = 64;
     private static final int SCHEMA_BYTES_MAX = 64 << 10;
     private static final int SCHEMA_TYPES_MAX = 256;
 
@@ -48,9 +49,11 @@ final class ContainerEntries {
                 "it has no Avro header");
         String text = "";
         String codec = "";
+        int entryCount = 0;
         for (long count = file.readMapStart();
                 count != 0;
                 count = count > 1 ? count - 1 : file.mapNext()) {
+            require(++entryCount <= HEADER_ENTRIES_MAX, "its header has too many entries");
             String key = new String(Mappings.bytes(file), UTF_8);
             String value = new String(Mappings.bytes(file), UTF_8);
             text = key.equals(DataFileConstants.SCHEMA) ? value : text;

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -290,6 +291,16 @@ class BackupFuzzTest {
     @Test
     void invalidTextIsDamageAndNotAnOutage() throws IOException {
         assertThat(manifests().accepts("\0\0\0{\177\177\177\177")).isFalse();
+    }
+
+    @Test
+    void aHeaderHasFewEntries() throws IOException {
+        FuzzTarget target = containers();
+        var file = new StringBuilder(new String(target.seeds().getLast(), ISO_8859_1));
+        String entry = "\2\0\0"; // a block with an empty key and value
+
+        assertThat(target.accepts(file.insert(4, entry.repeat(62)).toString())).isTrue();
+        assertThat(target.accepts(file.insert(4, entry).toString())).isFalse();
     }
 
     @Test
