@@ -160,7 +160,7 @@ final class PlacementRole {
             parts.add(new RetentionBackstop(context.kafka()));
             Checkpoints checkpoints =
                     Checkpoints.ofCurrentLog(
-                            parts.add(DiskBackup.ofProcess(config, context)), context.kafka());
+                            parts.add(DiskBackup.forStores(config, context)), context.kafka());
             service =
                     parts.add(
                             PlacementService.start(

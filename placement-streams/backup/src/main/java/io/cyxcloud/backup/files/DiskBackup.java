@@ -84,13 +84,17 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
                         keys(config)));
     }
 
-    /** Reads from the disks of a role's cluster map, with that role's certificate and keys. */
-    public static DiskBackup ofProcess(CyxConfig config, ProcessContext context) {
+    /**
+     * Reads from the disks of a role's cluster map, with that role's certificate and keys. Listings
+     * omit unreadable files, because a store can start from any checkpoint that the log continues.
+     */
+    public static DiskBackup forStores(CyxConfig config, ProcessContext context) {
         return new DiskBackup(resources ->
                 DiskFiles.ofRunning(
-                        resources.add(context.shardClient(config)),
-                        context.cluster()::map,
-                        context.keys(config)));
+                                resources.add(context.shardClient(config)),
+                                context.cluster()::map,
+                                context.keys(config))
+                        .readableOnly());
     }
 
     /** Returns whether the disks hold any backup. Needs no key. */

@@ -55,19 +55,26 @@ public final class DiskFiles implements BackupStore {
     /** The readable and the unreadable streams of a listing. */
     record Writes(List<Write> complete, List<StreamShards> unreadable) {}
 
+    /** Which files a listing may omit because disks are unreachable. */
+    private enum Omits {
+        NONE,
+        UNSEEN,
+        UNREADABLE
+    }
+
     private final ShardInventory inventory;
     private final KeyRing keys;
 
-    private final boolean exhaustive;
+    private final Omits omits;
     private final Map<StreamId, LabelledChunk> labels =
             Collections.synchronizedMap(BoundedMaps.lru(CACHED_LABELS_MAX));
 
     DiskFiles(ShardInventory inventory, KeyRing keys) {
-        this(inventory, keys, false);
+        this(inventory, keys, Omits.UNSEEN);
     }
 
-    private DiskFiles(ShardInventory inventory, KeyRing keys, boolean exhaustive) {
-        this.exhaustive = exhaustive;
+    private DiskFiles(ShardInventory inventory, KeyRing keys, Omits omits) {
+        this.omits = omits;
         this.inventory = inventory;
         this.keys = keys;
     }
@@ -87,7 +94,15 @@ public final class DiskFiles implements BackupStore {
      * recovery needs that, because it takes the last listed step for the end of the log.
      */
     public DiskFiles exhaustive() {
-        return new DiskFiles(inventory, keys, true);
+        return new DiskFiles(inventory, keys, Omits.NONE);
+    }
+
+    /**
+     * Returns a view whose listings omit the files that cannot be read now. A machine that fails
+     * during a write leaves one, which must not hide all others until that machine returns.
+     */
+    DiskFiles readableOnly() {
+        return new DiskFiles(inventory, keys, Omits.UNREADABLE);
     }
 
     @Override
@@ -126,14 +141,16 @@ public final class DiskFiles implements BackupStore {
         List<StreamShards> batch;
         do {
             batch = listing.nextBatch();
-            if (exhaustive) {
+            if (omits == Omits.NONE) {
                 listing.requireCoverage();
             } else {
                 listing.requireLikelyCoverage();
             }
             Writes writes = writes(batch);
-            // A stream that cannot have reached its write quorum is an unfinished write.
-            requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
+            if (omits != Omits.UNREADABLE) {
+                // A stream that cannot have reached its write quorum is an unfinished write.
+                requireNoneHidden(listing, writes.unreadable(), RedundancyScheme::writeQuorum);
+            }
             writes.complete().stream()
                     .map(Write::name)
                     .filter(name -> name.startsWith(prefix))

@@ -179,6 +179,21 @@ final class DiskFilesTest {
     }
 
     @Test
+    void aWriteThatAFailedMachineInterruptedNeedNotHideOtherFiles() throws IOException {
+        StorageClass small = STANDARD.withScheme(RedundancyScheme.reedSolomon(3, 3));
+        var _ = nodes.write(keys, NAME, small, content);
+        nodes.lose(nodes.write(keys, "logs/a/steps/2.json", small, content), 2);
+        nodes.down.addAll(nodes.disks.subList(4, 6));
+
+        assertThatThrownBy(() -> files().list("logs/")).isInstanceOf(IOException.class);
+        DiskFiles readable = files().readableOnly();
+        assertThat(readable.list("logs/")).containsExactly(NAME);
+        assertThat(readable.find(NAME)).hasValue(content);
+        assertThatThrownBy(() -> readable.find("logs/a/steps/2.json"))
+                .hasMessageContaining("do not respond");
+    }
+
+    @Test
     void reportsAWrongKeyFileInsteadOfDamage() throws IOException {
         var _ = nodes.write(keys, NAME, STANDARD, content);
         KeyRing wrong = FileKeyProvider.open(directory.resolve("other.key"));

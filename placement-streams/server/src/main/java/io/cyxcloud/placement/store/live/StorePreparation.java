@@ -140,7 +140,7 @@ record StorePreparation(
             throws IOException, InterruptedException {
         context.loads().acquire();
         try {
-            IOException failure = new IOException("no checkpoint is recent enough");
+            IOException failure = new IOException("no readable checkpoint is recent enough");
             for (Image image : context.checkpoints().images(store, changelog().partition())) {
                 // The end is read after the list, so that it covers a checkpoint that is new.
                 long offset = image.changelogOffset();
