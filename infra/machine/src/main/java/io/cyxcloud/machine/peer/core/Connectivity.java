@@ -35,8 +35,14 @@ public final class Connectivity {
     /** After a start or a full partition, the links come up within this time of each other. */
     private static final int SETTLE_TICKS = 12;
 
-    /** How long the others must lack a majority before an excluded machine returns to help. */
+    /** How long an excluded machine waits for missing reports before it returns to help. */
     private static final int NEEDED_TICKS = 6;
+
+    /**
+     * How long a voter that returns to help counts as one while its replica starts. The machine
+     * that it replaces then steps aside during the same outage, instead of causing a second one.
+     */
+    private static final int STARTING_TICKS_MAX = 30;
 
     private static final int STABLE_TICKS_MIN = 20;
     private static final int STABLE_TICKS_MAX = 160;
@@ -65,10 +71,12 @@ public final class Connectivity {
     private WriteShare share = WriteShare.UNKNOWN;
     private Position position = Position.NO_MAJORITY;
     private long positionTicks;
-    private long majorityTicks;
+    private long contactTicks;
+    private int startingTicksLeft;
     private long includedTicks = RELAPSE_TICKS;
     private int stableTicks = STABLE_TICKS_MIN;
     private boolean isExcluded;
+    private boolean leftAsVoter;
 
     public Connectivity(int self) {
         this.self = self;
@@ -103,7 +111,9 @@ public final class Connectivity {
 
     /** Advances the time and decides, given the numbers of the other members. */
     public void tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare) {
-        vote = ownVote;
+        boolean isStarting = startingTicksLeft > 0 && ownVote == Vote.NONE && !isExcluded;
+        startingTicksLeft = isStarting ? startingTicksLeft - 1 : 0;
+        vote = isStarting ? Vote.FOLLOWER : ownVote;
         share = ownShare;
         links.keySet().retainAll(peers);
         peers.forEach(peer -> links.computeIfAbsent(peer, _ -> new LinkHistory()).tick());
@@ -116,12 +126,14 @@ public final class Connectivity {
         Position next = positionIn(majority);
         positionTicks = next == position ? positionTicks + 1 : 1;
         position = next;
-        majorityTicks = majority.isEmpty() ? 0 : majorityTicks + 1;
+        contactTicks = 2 * reports.size() > peers.size() + 1 ? contactTicks + 1 : 0;
         includedTicks = isExcluded ? 0 : includedTicks + 1;
         if (isExcluded) {
             isExcluded = !mayReturn();
+            startingTicksLeft = leftAsVoter && majority.isEmpty() ? STARTING_TICKS_MAX : 0;
         } else if (mustStepAside()) {
             isExcluded = true;
+            leftAsVoter = ownVote != Vote.NONE;
             stableTicks =
                     includedTicks < RELAPSE_TICKS
                             ? Math.min(2 * stableTicks, STABLE_TICKS_MAX)
@@ -176,13 +188,14 @@ public final class Connectivity {
     private boolean mustStepAside() {
         return position == Position.OUTSIDE_MAJORITY
                 && positionTicks >= CONFIRM_TICKS
-                && (majorityTicks >= SETTLE_TICKS || !peers(LinkHistory::isFlapping).isEmpty());
+                && (contactTicks >= SETTLE_TICKS || !peers(LinkHistory::isFlapping).isEmpty());
     }
 
     private boolean mayReturn() {
+        boolean hearsAll = reports.size() > links.size();
         return switch (position) {
             case IN_MAJORITY -> positionTicks >= stableTicks;
-            case NO_MAJORITY -> positionTicks >= NEEDED_TICKS;
+            case NO_MAJORITY -> positionTicks >= (hearsAll ? CONFIRM_TICKS : NEEDED_TICKS);
             case OUTSIDE_MAJORITY, ALONE -> false;
         };
     }

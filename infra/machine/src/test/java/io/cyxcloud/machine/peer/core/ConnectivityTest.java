@@ -66,6 +66,27 @@ class ConnectivityTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theEndsOfACutLinkSwapAtOnceIfTheServingOneLosesItsReplica(boolean replicaStarts) {
+        start(3);
+        blocksCall = between(2, 3);
+        assertThat(run(8)).containsExactly(3);
+
+        voters.removeAll(Set.of(2, 3));
+        assertThat(run(6)).containsExactly(3, 2);
+
+        if (replicaStarts) {
+            voters.add(3);
+            assertThat(run(120)).isEmpty();
+        } else {
+            assertThat(run(20)).containsExactly(2);
+            assertThat(run(120)).isEmpty();
+            voters.add(2);
+            assertThat(run(120)).containsExactly(3);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void aFlappingLinkCausesOneExclusion(int seconds) {
         start(3);
