@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.measure;
 
 import java.util.Formatter;
+import java.util.List;
 import java.util.Locale;
 
 /** A plot in progress. Its texts are not escaped. */
@@ -26,6 +27,13 @@ public final class Svg {
         svg.format(
                 "<line x1='%.1f' y1='%d' x2='%.1f' y2='%d' stroke='%s' stroke-width='%d'/>%n",
                 x1, y1, x2, y2, color, width);
+    }
+
+    /** Connects the points in order. Each is an x and a y. */
+    public void polyline(List<double[]> points, String color) {
+        svg.format("<polyline fill='none' stroke='%s' stroke-width='2' points='", color);
+        points.forEach(point -> svg.format("%.1f,%.0f ", point[0], point[1]));
+        svg.format("'/>%n");
     }
 
     public void dot(double x, int y, String color) {

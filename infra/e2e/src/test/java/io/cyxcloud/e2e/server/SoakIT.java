@@ -64,6 +64,9 @@ class SoakIT {
     private static final String DETAILS =
             """
             timeout 60 $1/bin/jcmd $2 GC.class_histogram | sed -n '1,100p;$p' >$4
+            timeout 60 $1/bin/jcmd $2 Compiler.codecache >>$4
+            timeout 60 $1/bin/jcmd $2 System.native_heap_info | tail -9 >>$4
+            cat /proc/$2/smaps_rollup >>$4
             { cat /proc/$2/task/*/comm || true; readlink /proc/$2/fd/*; } |
               tr -d 0-9 | sort | uniq -c >>$4
             du -k --max-depth=4 $3/d? >>$4 || true

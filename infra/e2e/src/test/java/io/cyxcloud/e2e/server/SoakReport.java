@@ -140,18 +140,11 @@ final class SoakReport {
             svg.text(x(minute), bottom + 16, "middle", minute + " min");
         }
         for (int machine = COLORS.size(); machine >= 1; machine--) {
-            List<Sample> series = series(gauge, machine);
-            for (int i = 1; i < series.size(); i++) {
-                Sample from = series.get(i - 1);
-                Sample to = series.get(i);
-                svg.line(
-                        x(from.minute),
-                        bottom - (int) (HEIGHT * from.value / max),
-                        x(to.minute),
-                        bottom - (int) (HEIGHT * to.value / max),
-                        COLORS.get(machine - 1),
-                        2);
+            List<double[]> points = new ArrayList<>();
+            for (Sample one : series(gauge, machine)) {
+                points.add(new double[] {x(one.minute), bottom - HEIGHT * one.value / max});
             }
+            svg.polyline(points, COLORS.get(machine - 1));
         }
     }
 
