@@ -27,6 +27,13 @@ public record FuzzTarget(int heapMibMax, List<byte[]> seeds, List<Class<?>> erro
         void parse(byte[] input) throws Exception;
     }
 
+    /** An input took too much heap or processor time. */
+    static final class LimitExceeded extends AssertionError {
+        LimitExceeded(String message) {
+            super(message);
+        }
+    }
+
     /** Encodes each character of the texts as one byte. */
     public static List<byte[]> bytes(String... texts) {
         return Stream.of(texts).map(text -> text.getBytes(ISO_8859_1)).toList();
@@ -86,7 +93,7 @@ public record FuzzTarget(int heapMibMax, List<byte[]> seeds, List<Class<?>> erro
                 return accepted;
             }
             if (attempt == 3) {
-                throw new AssertionError(
+                throw new LimitExceeded(
                         "%d bytes took %d MiB and %d ms".formatted(input.length, heapMib, cpuMs));
             }
         }

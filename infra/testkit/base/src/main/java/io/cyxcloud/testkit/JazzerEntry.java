@@ -1,5 +1,6 @@
 package io.cyxcloud.testkit;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -26,8 +27,22 @@ public final class JazzerEntry {
         }
     }
 
-    public static void fuzzerTestOneInput(byte[] input) {
-        Objects.requireNonNull(target).explore(input);
+    /**
+     * Confirms an exceeded limit without Jazzer's hooks. In 0.30.0, those on string methods can
+     * allocate over ten times as much as the parser.
+     */
+    public static void fuzzerTestOneInput(byte[] input) throws ReflectiveOperationException {
+        FuzzTarget fuzzed = Objects.requireNonNull(target);
+        try {
+            fuzzed.explore(input);
+        } catch (FuzzTarget.LimitExceeded _) {
+            Field hooks =
+                    Class.forName("com.code_intelligence.jazzer.runtime.JazzerInternal")
+                            .getField("hooksEnabled");
+            hooks.setBoolean(null, false);
+            fuzzed.explore(input);
+            hooks.setBoolean(null, true);
+        }
     }
 
     /** A parser that trusts a length. Without guidance, no fuzzer gets past its magic number. */
