@@ -109,7 +109,8 @@ enum Fault {
             case DISK, NETWORK -> isShort;
             case MACHINE -> isShort || layout.machineCount() == 1;
             case HANDOVER -> outage.toMillis() <= 3_000 && failedCount == 0;
-            case CLUSTER, NETWORK_AND_DISK -> true;
+            case NETWORK_AND_DISK -> outage.dividedBy(2).compareTo(ServerCluster.OUTAGE_MAX) <= 0;
+            case CLUSTER -> true;
         };
     }
 }
