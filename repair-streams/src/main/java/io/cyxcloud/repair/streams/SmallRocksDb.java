@@ -27,6 +27,8 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
     private static final long ARENA_BYTES = 64L << 10;
     private static final double FILTER_BITS_PER_KEY = 10;
 
+    private static final BloomFilter FILTER = new BloomFilter(FILTER_BITS_PER_KEY);
+
     // Write buffers are also charged to this cache.
     private static final Cache CACHE = new LRUCache(BUDGET_BYTES, -1, false, 0.2);
     private static final WriteBufferManager BUFFERS =
@@ -40,7 +42,7 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
         // After the loss of a large disk, whole filters would not fit into the cache.
         table.setIndexType(IndexType.kTwoLevelIndexSearch);
         table.setPartitionFilters(true);
-        table.setFilterPolicy(new BloomFilter(FILTER_BITS_PER_KEY));
+        table.setFilterPolicy(FILTER);
         options.setTableFormatConfig(table);
         options.setWriteBufferManager(BUFFERS);
         options.setWriteBufferSize(STORE_BUFFER_BYTES);
@@ -49,7 +51,7 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
         options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
     }
 
-    /** Does nothing, because the cache and write buffers are shared for the life of the process. */
+    /** Does nothing, because the native objects are shared for the life of the process. */
     @Override
     public void close(String storeName, Options options) {}
 }
