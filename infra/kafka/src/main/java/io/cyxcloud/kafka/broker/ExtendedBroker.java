@@ -1,6 +1,9 @@
 package io.cyxcloud.kafka.broker;
 
 import io.cyxcloud.events.log.KafkaFields;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import kafka.server.KafkaRaftServer;
 import kafka.server.ReplicaManager;
@@ -34,6 +37,20 @@ final class ExtendedBroker extends kafka.server.BrokerServer {
     @Override
     public String loggerName() {
         return kafka.server.BrokerServer.class.getName();
+    }
+
+    /**
+     * Kafka 4.2.2 stops a coordinator's threads only if it has become active. After a failed start,
+     * they would keep the whole broker in memory.
+     */
+    @Override
+    public void shutdown(Duration timeout) {
+        for (Object one : Arrays.asList(groupCoordinator(), shareCoordinator())) {
+            if (one != null && !isShutdown()) {
+                ((AtomicBoolean) KafkaFields.read(one.getClass(), "isActive", one)).set(true);
+            }
+        }
+        super.shutdown(timeout);
     }
 
     /** The first call that finds a manager comes from the starting thread. */

@@ -1,6 +1,7 @@
 package io.cyxcloud.kafka.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.value.TlsFiles;
@@ -31,15 +32,19 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs one real replica, to check the hooks in Kafka's broker and the formats of its files. */
 class BrokerInternalsIT implements ReplicaServer.Owner {
     private static final String TOPIC = "records";
+    private static final String SHARED_THREADS = "(ForkJoinPool|metrics-meter-tick).*";
 
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
@@ -51,16 +56,7 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
         List<Address> ports = freePorts();
         BrokerDirectory broker = new BrokerDirectory(root);
         broker.formatFirstVoter(1, ports.get(1));
-        var setting =
-                new ReplicaSetting(
-                        "d1",
-                        root,
-                        "127.0.0.1",
-                        ports.get(0),
-                        ports.get(1),
-                        ports.get(2),
-                        List.of(ports.get(1).toString()),
-                        tls);
+        ReplicaSetting setting = setting(root, ports, tls);
         Map<String, Object> client = new HashMap<>(ClusterTls.clientProperties(Map.of(), tls));
         client.put("bootstrap.servers", ports.get(0).toString());
         try (var thread =
@@ -105,6 +101,58 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
         new PartitionRemains(List.of(root), new TopicPartition(TOPIC, 0))
                 .read(0, batch -> committed.add(batch.baseOffset()));
         assertThat(committed).doesNotContain(0L, 1L);
+    }
+
+    /** A server retries a start for as long as it runs. Each thread would retain its broker. */
+    @ParameterizedTest(name = "port {0} is in use")
+    @ValueSource(ints = {-1, 0, 1})
+    @Timeout(180)
+    void aFailedOrAbortedStartLeavesNoThread(int used, @TempDir Path directory) throws Exception {
+        Path root = directory.resolve("log");
+        TlsFiles tls = new TestAuthority(directory).issue("broker", "b1");
+        List<Address> ports = freePorts();
+        if (used < 0) {
+            new BrokerDirectory(root).formatObserver(Uuid.randomUuid().toString(), 1); // no quorum
+        } else {
+            new BrokerDirectory(root).formatFirstVoter(1, ports.get(1));
+        }
+        ThreadGroup group = new ThreadGroup("replica");
+        var waiting = await().atMost(Duration.ofMinutes(1));
+        try (var _ = used < 0 ? null : new ServerSocket(ports.get(used).port());
+                var thread =
+                        Executors.newSingleThreadExecutor(
+                                Thread.ofPlatform().group(group).factory())) {
+            ReplicaServer server =
+                    thread.submit(() -> ReplicaServer.open(setting(root, ports, tls), this)).get();
+            var failure = thread.submit(() -> catchThrowable(server::start));
+            if (used < 0) {
+                waiting.until(() -> {
+                    server.abortStart();
+                    return failure.isDone();
+                });
+            }
+            assertThat(failure.get()).isNotNull();
+            thread.submit(server::stopBroker).get();
+            thread.submit(server::stopController).get();
+        }
+
+        waiting.untilAsserted(() ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                        .filteredOn(one -> group.equals(one.getThreadGroup()))
+                        .map(Thread::getName)
+                        .allMatch(name -> name.matches(SHARED_THREADS)));
+    }
+
+    private static ReplicaSetting setting(Path root, List<Address> ports, TlsFiles tls) {
+        return new ReplicaSetting(
+                "d1",
+                root,
+                "127.0.0.1",
+                ports.get(0),
+                ports.get(1),
+                ports.get(2),
+                List.of(ports.get(1).toString()),
+                tls);
     }
 
     private void run(ReplicaSetting setting, Map<String, Object> client) throws Exception {
