@@ -43,11 +43,10 @@ class ServerDisksIT {
                 Path disk = server.disks().get(number - 1);
                 Path lost = Files.move(disk, directory.resolve("lost"));
                 TestServer.report("disk " + number + " is gone");
-                awaitFailed(cluster, "m1-d" + number);
+                awaitReplaced(cluster, number);
                 DirectoryTree.delete(lost);
                 cluster.resumed("disk " + number + " lost");
 
-                Files.createDirectories(disk);
                 var _ = cluster.awaitHealthy(DISK_COUNT);
                 cluster.resumed("disk " + number + " replaced");
             }
@@ -66,14 +65,15 @@ class ServerDisksIT {
         }
     }
 
-    private static void awaitFailed(ServerCluster cluster, String node) throws Exception {
+    /** The server replaces a deleted directory so soon that no status may show it as failed. */
+    private static void awaitReplaced(ServerCluster cluster, int number) throws Exception {
         var _ =
                 cluster.awaitStatus(status ->
                         assertThat(status.path("disks"))
-                                .filteredOn(one -> one.path("id").asText().equals(node))
-                                .singleElement()
-                                .extracting(one -> one.path("health").asText())
-                                .isNotEqualTo("healthy"));
+                                .filteredOn(one -> one.path("health").asText().equals("healthy"))
+                                .map(one -> one.path("id").asText())
+                                .contains("m1-d" + (DISK_COUNT + number))
+                                .doesNotContain("m1-d" + number));
     }
 
     private static void checkHealthEndpoints(Machine machine) throws Exception {
