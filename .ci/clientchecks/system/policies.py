@@ -416,7 +416,10 @@ class PolicySweep(PolicyComparison):
             for field in element.keys() & {"Resource", "NotResource"}:
                 del tested["Resource"]
                 tested[field] = [ARN + element[field].replace("B", name if is_public else BUCKETS[0])]
-            policies[name] = {"Version": "2012-10-17", "Statement": [tested] + [wide] * (effect == "Deny")}
+            others = [wide] if effect == "Deny" else []
+            if effect == "Allow" and tested["Action"] == ["s3:PutObject"] and "Condition" in element:
+                others = [wide | {"Action": ["s3:GetObject"]}]  # a copy must read its source
+            policies[name] = {"Version": "2012-10-17", "Statement": [tested, *others]}
             self.elements[name] = element
         return policies
 
