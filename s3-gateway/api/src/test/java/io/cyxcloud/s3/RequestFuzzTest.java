@@ -333,6 +333,14 @@ class RequestFuzzTest {
                 .isFalse();
     }
 
+    /** Jackson reports it with an IOException that is no JsonProcessingException. */
+    @Test
+    void aPolicyInAnInvalidEncodingIsAClientError() throws IOException {
+        String body = form("f", "key=a", "policy=@P", "AWSAccessKeyId=k", "signature=@2");
+
+        assertThat(forms().accepts(FORM + "\n\0\0\0{abcd\n" + body)).isFalse();
+    }
+
     @Test
     void fieldsShareOneBuffer() throws IOException {
         String[] fields = IntStream.range(0, 500).mapToObj(i -> i + "=").toArray(String[]::new);

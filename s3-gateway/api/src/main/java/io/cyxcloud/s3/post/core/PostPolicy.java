@@ -1,6 +1,5 @@
 package io.cyxcloud.s3.post.core;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.s3.protocol.core.IsoTime;
@@ -82,10 +81,8 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
         JsonNode root;
         try {
             root = Json.STRICT.readTree(Base64.getMimeDecoder().decode(base64));
-        } catch (JsonProcessingException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw invalid("Invalid JSON.");
-        } catch (IOException e) {
-            throw new IllegalStateException(e); // unreachable: the input is in memory
         }
         if (root == null || !root.isObject()) {
             throw invalid("Invalid JSON.");
