@@ -1,13 +1,16 @@
 package io.cyxcloud.s3.protocol.core;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import javax.xml.stream.XMLInputFactory;
-import javax.xml.stream.XMLStreamConstants;
-import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.parsers.SAXParser;
+import javax.xml.parsers.SAXParserFactory;
 import org.jspecify.annotations.Nullable;
+import org.xml.sax.Attributes;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
 
 /**
  * An element of a small XML document. Namespaces and attributes are dropped.
@@ -29,21 +32,17 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
      * @throws S3Exception MalformedXML
      */
     public static XmlElement parse(byte[] document, @Nullable String root) {
+        TreeBuilder tree = new TreeBuilder();
         try {
-            XMLStreamReader reader =
-                    factory().createXMLStreamReader(new ByteArrayInputStream(document));
-            try {
-                XmlElement parsed = new Parser(reader).document();
-                if (root != null && !parsed.name.equals(root)) {
-                    throw S3Error.MALFORMED_XML.failure();
-                }
-                return parsed;
-            } finally {
-                reader.close();
-            }
-        } catch (XMLStreamException | RuntimeException e) {
-            throw e instanceof S3Exception rejected ? rejected : S3Error.MALFORMED_XML.failure();
+            parser().parse(new ByteArrayInputStream(document), tree);
+        } catch (SAXException | IOException | RuntimeException e) {
+            throw S3Error.MALFORMED_XML.failure();
         }
+        XmlElement parsed = tree.open.getFirst().children.getFirst();
+        if (root != null && !parsed.name.equals(root)) {
+            throw S3Error.MALFORMED_XML.failure();
+        }
+        return parsed;
     }
 
     /** Returns the first child with this name, or null. */
@@ -66,64 +65,56 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         return child == null ? null : child.text;
     }
 
-    private static XMLInputFactory factory() {
-        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
-        factory.setProperty(XMLInputFactory.IS_COALESCING, true);
-        factory.setXMLResolver((_, _, _, _) -> {
-            throw new XMLStreamException("external entities are not allowed");
-        });
-        return factory;
+    /** Not StAX, whose JDK reader prints a line to standard error for each invalid encoding. */
+    private static SAXParser parser() throws SAXException {
+        SAXParser parser;
+        try {
+            SAXParserFactory factory = SAXParserFactory.newDefaultNSInstance();
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            parser = factory.newSAXParser();
+        } catch (ParserConfigurationException e) {
+            throw new AssertionError(e);
+        }
+        // JDK 25 counts escapes such as &amp; as entities, and allows 100,000. The keys of one
+        // request or listing can have more, and without a DTD no entity can expand.
+        parser.setProperty("jdk.xml.maxGeneralEntitySizeLimit", "0");
+        parser.setProperty("jdk.xml.totalEntitySizeLimit", "0");
+        return parser;
     }
 
-    /** A recursive descent parser with limits on depth and element count. */
-    private static final class Parser {
-        private final XMLStreamReader reader;
-        private int elements;
-
-        Parser(XMLStreamReader reader) {
-            this.reader = reader;
+    /** Builds the tree, with limits on depth and element count. */
+    private static final class TreeBuilder extends DefaultHandler {
+        private record Content(StringBuilder text, List<XmlElement> children) {
+            Content() {
+                this(new StringBuilder(), new ArrayList<>());
+            }
         }
 
-        XmlElement document() throws XMLStreamException {
-            while (reader.hasNext()) {
-                int event = reader.next();
-                if (event == XMLStreamConstants.START_ELEMENT) {
-                    XmlElement root = element(1);
-                    while (reader.hasNext()) {
-                        reader.next(); // the rest of the document must also be well-formed
-                    }
-                    return root;
-                }
-                if (event == XMLStreamConstants.DTD) {
-                    throw S3Error.MALFORMED_XML.failure();
-                }
+        /** The document, and then the elements that have not ended. */
+        private final List<Content> open = new ArrayList<>(List.of(new Content()));
+
+        private int elementCount;
+
+        @Override
+        public void startElement(String uri, String name, String prefixed, Attributes attributes)
+                throws SAXException {
+            if (open.size() > DEPTH_MAX || ++elementCount > ELEMENTS_MAX) {
+                throw new SAXException("too deep, or too many elements");
             }
-            throw S3Error.MALFORMED_XML.failure();
+            open.add(new Content());
         }
 
-        private XmlElement element(int depth) throws XMLStreamException {
-            if (depth > DEPTH_MAX || ++elements > ELEMENTS_MAX) {
-                throw S3Error.MALFORMED_XML.failure();
-            }
-            String name = reader.getLocalName();
-            StringBuilder text = new StringBuilder();
-            List<XmlElement> children = new ArrayList<>();
-            while (true) {
-                switch (reader.next()) {
-                    case XMLStreamConstants.START_ELEMENT -> children.add(element(depth + 1));
-                    case XMLStreamConstants.END_ELEMENT -> {
-                        return new XmlElement(name, text.toString(), children);
-                    }
-                    case XMLStreamConstants.CHARACTERS,
-                            XMLStreamConstants.CDATA,
-                            XMLStreamConstants.SPACE ->
-                            text.append(reader.getText());
-                    case XMLStreamConstants.COMMENT, XMLStreamConstants.PROCESSING_INSTRUCTION -> {}
-                    default -> throw S3Error.MALFORMED_XML.failure();
-                }
-            }
+        @Override
+        public void characters(char[] text, int start, int length) {
+            open.getLast().text.append(text, start, length);
+        }
+
+        @Override
+        public void endElement(String uri, String name, String prefixed) {
+            Content ended = open.removeLast();
+            open.getLast()
+                    .children
+                    .add(new XmlElement(name, ended.text.toString(), ended.children));
         }
     }
 }

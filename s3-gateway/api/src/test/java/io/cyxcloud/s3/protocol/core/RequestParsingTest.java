@@ -16,6 +16,8 @@ import io.cyxcloud.s3.lock.core.LockParser;
 import io.cyxcloud.s3.operations.core.S3Api;
 import io.cyxcloud.s3.protocol.core.Addressing.Resource;
 import io.cyxcloud.s3.tagging.core.Tagging;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -24,6 +26,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -283,6 +287,38 @@ class RequestParsingTest {
         assertRejected(
                 S3Error.MALFORMED_XML,
                 () -> XmlElement.parse(document.getBytes(StandardCharsets.UTF_8), "Delete"));
+    }
+
+    /** The largest DeleteObjects request, or listing, has ten times the JDK's limit of escapes. */
+    @Test
+    void readsXmlWhoseKeysAreAllEscapes() {
+        String object = "<Object><Key>" + "&amp;".repeat(1_024) + "</Key></Object>";
+        byte[] document =
+                ("<Delete>" + object.repeat(1_000) + "</Delete>").getBytes(StandardCharsets.UTF_8);
+        assertThat(XmlElement.parse(document, "Delete").all("Object"))
+                .hasSize(1_000)
+                .allMatch(one -> "&".repeat(1_024).equals(one.childText("Key")));
+    }
+
+    /** A client must not be able to fill the server's standard error. */
+    @Test
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void readsXmlInItsDeclaredEncodingAndRejectsAnotherWithoutPrinting() {
+        byte[] declared =
+                "<?xml version='1.0' encoding='ISO-8859-1'?><Key>ü</Key>"
+                        .getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(XmlElement.parse(declared, "Key").text()).isEqualTo("ü");
+
+        byte[] undeclared = "<Key>ü</Key>".getBytes(StandardCharsets.ISO_8859_1);
+        PrintStream original = System.err;
+        var printed = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            assertRejected(S3Error.MALFORMED_XML, () -> XmlElement.parse(undeclared, "Key"));
+        } finally {
+            System.setErr(original);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).doesNotContain("Fatal Error");
     }
 
     @Test
