@@ -81,7 +81,7 @@ public final class ReplayCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         List<PartitionDigest> digests;
-        try (DiskBackup backup = DiskBackup.ofCluster(config)) {
+        try (DiskBackup backup = DiskBackup.forReplay(config)) {
             Replay replay =
                     new Replay(
                             BrokerLink.access(config.kafka()),

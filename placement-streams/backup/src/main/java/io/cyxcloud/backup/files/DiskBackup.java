@@ -50,10 +50,12 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
 
     /** Reads from the disks of the cluster map in the log. */
     public static DiskBackup ofCluster(CyxConfig config) {
-        return new DiskBackup(resources -> {
-            ClusterView view = resources.add(new ClusterView(BrokerLink.access(config.kafka())));
-            return DiskFiles.ofRunning(client(config, resources), view::map, keys(config));
-        });
+        return new DiskBackup(resources -> clusterFiles(config, resources));
+    }
+
+    /** Like {@link #ofCluster}, with the listings of {@link #forStores}. */
+    public static DiskBackup forReplay(CyxConfig config) {
+        return new DiskBackup(resources -> clusterFiles(config, resources).readableOnly());
     }
 
     /** Reads from the given running disks, without a log. Few may be unreachable. */
@@ -156,6 +158,12 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
             }
         }
         return files;
+    }
+
+    private static DiskFiles clusterFiles(CyxConfig config, CloseableStack resources)
+            throws IOException {
+        ClusterView view = resources.add(new ClusterView(BrokerLink.access(config.kafka())));
+        return DiskFiles.ofRunning(client(config, resources), view::map, keys(config));
     }
 
     private static ShardClient client(CyxConfig config, CloseableStack resources)

@@ -41,7 +41,8 @@ import java.util.function.ToIntFunction;
  *
  * <p>A result that depends on unreachable disks is an {@link IOException}, and so is a wrong key
  * file. The exception is {@link #list} while a minority of the disks is unreachable: it omits a
- * file whose disks are all down, unless the view is {@link #exhaustive}.
+ * file whose disks are all down, unless the view is {@link #exhaustive}. The view {@link
+ * #readableOnly} also omits a file that has too few shards on the others.
  */
 public final class DiskFiles implements BackupStore {
     private static final int LABEL_READS_MAX = 16;
