@@ -123,19 +123,17 @@ final class ScaleReport {
         svg.line(left, bottom, left + width, bottom, Svg.GRID, 2);
         limit.ifPresent(
                 at -> svg.line(left, y.applyAsInt(at), left + width, y.applyAsInt(at), "black", 1));
+        svg.polyline(
+                series.entrySet().stream()
+                        .map(point ->
+                                new double[] {
+                                    x.applyAsDouble(point.getKey()), y.applyAsInt(point.getValue())
+                                })
+                        .toList(),
+                color);
         series.forEach((size, value) -> {
             double atX = x.applyAsDouble(size);
             int atY = y.applyAsInt(value);
-            var before = series.lowerEntry(size);
-            if (before != null) {
-                svg.line(
-                        x.applyAsDouble(before.getKey()),
-                        y.applyAsInt(before.getValue()),
-                        atX,
-                        atY,
-                        color,
-                        2);
-            }
             svg.dot(atX, atY, color);
             svg.text(atX, atY - 9, "middle", CompareReport.number(value));
             svg.text(atX, bottom + 16, "middle", CompareReport.number(size / 1e6));

@@ -45,10 +45,10 @@ class ServerDisksIT {
                 TestServer.report("disk " + number + " is gone");
                 awaitReplaced(cluster, number);
                 DirectoryTree.delete(lost);
-                cluster.resumed("disk " + number + " lost");
+                cluster.resumed("disk " + number + " replaced");
 
                 var _ = cluster.awaitHealthy(DISK_COUNT);
-                cluster.resumed("disk " + number + " replaced");
+                cluster.resumed("disk " + number + " rebuilt");
             }
 
             int storedCount = cluster.load().burst(BURST_COUNT, BURST_OBJECT_BYTES);

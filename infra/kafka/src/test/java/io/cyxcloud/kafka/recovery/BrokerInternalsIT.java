@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs one real replica, to check the hooks in Kafka's broker and the formats of its files. */
 class BrokerInternalsIT implements ReplicaServer.Owner {
@@ -103,29 +103,41 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
         assertThat(committed).doesNotContain(0L, 1L);
     }
 
+    private enum Obstacle {
+        NO_QUORUM,
+        BROKER_PORT_IN_USE,
+        CONTROLLER_PORT_IN_USE
+    }
+
     /** A server retries a start for as long as it runs. Each thread would retain its broker. */
-    @ParameterizedTest(name = "port {0} is in use")
-    @ValueSource(ints = {-1, 0, 1})
+    @ParameterizedTest
+    @EnumSource
     @Timeout(180)
-    void aFailedOrAbortedStartLeavesNoThread(int used, @TempDir Path directory) throws Exception {
+    void aFailedOrAbortedStartLeavesNoThread(Obstacle obstacle, @TempDir Path directory)
+            throws Exception {
         Path root = directory.resolve("log");
         TlsFiles tls = new TestAuthority(directory).issue("broker", "b1");
         List<Address> ports = freePorts();
-        if (used < 0) {
-            new BrokerDirectory(root).formatObserver(Uuid.randomUuid().toString(), 1); // no quorum
+        if (obstacle == Obstacle.NO_QUORUM) {
+            new BrokerDirectory(root).formatObserver(Uuid.randomUuid().toString(), 1);
         } else {
             new BrokerDirectory(root).formatFirstVoter(1, ports.get(1));
         }
         ThreadGroup group = new ThreadGroup("replica");
         var waiting = await().atMost(Duration.ofMinutes(1));
-        try (var _ = used < 0 ? null : new ServerSocket(ports.get(used).port());
+        try (var _ =
+                        switch (obstacle) {
+                            case NO_QUORUM -> null;
+                            case BROKER_PORT_IN_USE -> new ServerSocket(ports.get(0).port());
+                            case CONTROLLER_PORT_IN_USE -> new ServerSocket(ports.get(1).port());
+                        };
                 var thread =
                         Executors.newSingleThreadExecutor(
                                 Thread.ofPlatform().group(group).factory())) {
             ReplicaServer server =
                     thread.submit(() -> ReplicaServer.open(setting(root, ports, tls), this)).get();
             var failure = thread.submit(() -> catchThrowable(server::start));
-            if (used < 0) {
+            if (obstacle == Obstacle.NO_QUORUM) {
                 waiting.until(() -> {
                     server.abortStart();
                     return failure.isDone();

@@ -21,7 +21,10 @@ public record LinkReport(
         Set<Integer> lossy,
         boolean isLossSevere,
         boolean isExcluded) {
-    /** A machine's running part of a log whose quorum is any two machines that vote. */
+    /**
+     * A machine's part in a log whose quorum is any two machines that vote. A replica that starts
+     * because its machine has returned to help counts as a follower.
+     */
     public enum Vote {
         LEADER,
         FOLLOWER,
