@@ -1,4 +1,4 @@
-/** File operations that survive a power cut. */
+/** Writes that survive a power cut, and reads that refuse planted files. */
 @NullMarked
 package io.cyxcloud.events.file;
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.events.tls;
 
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -168,7 +169,8 @@ public final class TlsSnapshot {
     private static Set<String> refusedSubjects(TlsFiles files) throws IOException {
         Path file = besideAuthority(files, REFUSED);
         return Files.exists(file)
-                ? Files.readAllLines(file).stream()
+                ? GuardedFiles.readText(file)
+                        .lines()
                         .map(name -> "CN=" + name)
                         .collect(Collectors.toUnmodifiableSet())
                 : Set.of();
@@ -200,7 +202,8 @@ public final class TlsSnapshot {
             throws IOException, GeneralSecurityException {
         var found =
                 CertificateFactory.getInstance("X.509")
-                        .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)));
+                        .generateCertificates(
+                                new ByteArrayInputStream(GuardedFiles.readBytes(file)));
         if (found.isEmpty()) {
             throw new CertificateException("no certificate in " + file);
         }
@@ -209,7 +212,7 @@ public final class TlsSnapshot {
 
     private static PrivateKey readKey(TlsFiles files, PublicKey certified)
             throws IOException, GeneralSecurityException {
-        String pem = Files.readString(files.key()).replaceAll("-----[A-Z ]+-----|\\s", "");
+        String pem = GuardedFiles.readText(files.key()).replaceAll("-----[A-Z ]+-----|\\s", "");
         var encoded = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem));
         String algorithm = certified.getAlgorithm();
         var key = KeyFactory.getInstance(algorithm).generatePrivate(encoded);
@@ -243,7 +246,8 @@ public final class TlsSnapshot {
         X509CRL list =
                 (X509CRL)
                         CertificateFactory.getInstance("X.509")
-                                .generateCRL(new ByteArrayInputStream(Files.readAllBytes(file)));
+                                .generateCRL(
+                                        new ByteArrayInputStream(GuardedFiles.readBytes(file)));
         list.verify(
                 authorities.stream()
                         .filter(one ->

@@ -1,11 +1,11 @@
 package io.cyxcloud.ingest.keys;
 
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.ingest.crypto.DataKey;
 import io.cyxcloud.ingest.error.IngestException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -55,7 +55,7 @@ public final class KeyFile {
             throw KeyLine.failure(file + " does not exist");
         }
         SecretFile.requireOwnerOnly(file);
-        return parse(file, Files.readString(file, StandardCharsets.US_ASCII), passphrase);
+        return parse(file, GuardedFiles.readText(file), passphrase);
     }
 
     /**

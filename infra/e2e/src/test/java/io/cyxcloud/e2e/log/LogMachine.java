@@ -48,9 +48,8 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         if (resume) {
             ForcedQuorum.plan(known, number, disks.healthy(), true).apply();
         }
-        var run =
-                new RunDirectory(Files.createTempDirectory(tls.key().getParent(), "run" + number));
-        Files.createDirectories(run.rosterFile().getParent());
+        Path base = Files.createTempDirectory(tls.key().getParent(), "run" + number);
+        var run = new RunDirectory(base.resolve("machine"));
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});

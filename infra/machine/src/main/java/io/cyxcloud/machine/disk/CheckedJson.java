@@ -2,6 +2,7 @@ package io.cyxcloud.machine.disk;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +71,7 @@ public final class CheckedJson {
     }
 
     private static String text(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = GuardedFiles.open(file)) {
             return new String(in.readNBytes(SIZE_BYTES_MAX), StandardCharsets.UTF_8);
         }
     }

@@ -5,6 +5,7 @@ import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ public final class RosterStore {
             current = next;
             try {
                 copyToRunDirectory();
-            } catch (IOException e) {
+            } catch (IOException | OperatorException e) {
                 LOG.warn("failed to write {}: {}", run.rosterFile(), e.toString());
             }
         }
@@ -102,6 +103,7 @@ public final class RosterStore {
 
     /** Writes the roster, and the names that the roles' TLS refuses: those of removed machines. */
     public synchronized void copyToRunDirectory() throws IOException {
+        run.claim();
         RosterFile.write(run.rosterFile(), current);
         List<String> names = current.removedNames();
         Path file = run.pki().resolve("ca" + TlsSnapshot.REFUSED);

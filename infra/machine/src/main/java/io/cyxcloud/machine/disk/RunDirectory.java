@@ -1,7 +1,10 @@
 package io.cyxcloud.machine.disk;
 
+import static io.cyxcloud.events.file.GuardedFiles.isControlledBy;
+
 import com.sun.security.auth.module.UnixSystem;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
 import java.io.IOException;
@@ -10,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
@@ -51,7 +53,6 @@ public record RunDirectory(Path root) {
     private static final int PATH_BYTES_MAX = 4_096;
     private static final long AGE_MS_MAX = 60_000;
     private static final long ROOT_USER = 0;
-    private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
 
     /**
      * Creates or opens a machine's run directory.
@@ -62,7 +63,20 @@ public record RunDirectory(Path root) {
             throws IOException {
         var run = new RunDirectory(bases(environment).getFirst().resolve(machineId.toString()));
         run.claim();
+        GuardedFiles.guard(run.base(), userId());
         return run;
+    }
+
+    /**
+     * Makes a command refuse the files here if another user takes the path after a deletion. {@link
+     * #create} does so for a server.
+     */
+    public void guard() {
+        GuardedFiles.guard(base(), ownerOf(base()));
+    }
+
+    private Path base() {
+        return root.resolveSibling("");
     }
 
     /**
@@ -70,7 +84,7 @@ public record RunDirectory(Path root) {
      * #create}: after a deletion, any user can take its path.
      */
     public void claim() throws IOException {
-        Path base = root.resolveSibling("");
+        Path base = base();
         if (!isOwn(base) && !isOwn(Files.createDirectories(base, PRIVATE))) {
             throw new OperatorException(
                     ("%s would hold the cluster's keys, but is a link, belongs to another user or is"
@@ -271,22 +285,6 @@ public record RunDirectory(Path root) {
 
     private static boolean isOwn(Path directory) {
         return isControlledBy(userId(), directory);
-    }
-
-    private static boolean isControlledBy(long user, Path directory) {
-        try {
-            Map<String, Object> unix =
-                    Files.readAttributes(
-                            directory, "unix:uid,mode,isDirectory", LinkOption.NOFOLLOW_LINKS);
-            return unix.get("isDirectory") instanceof Boolean isDirectory
-                    && isDirectory
-                    && unix.get("uid") instanceof Integer owner
-                    && Integer.toUnsignedLong(owner) == user
-                    && unix.get("mode") instanceof Integer mode
-                    && (mode & WRITABLE_BY_OTHERS) == 0;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     /** Returns the user id of a file's owner, or -1 if it is unknown. */

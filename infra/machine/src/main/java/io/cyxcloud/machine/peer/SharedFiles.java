@@ -4,6 +4,7 @@ import static io.cyxcloud.machine.peer.StoredKeys.LEDGER;
 import static java.util.Objects.requireNonNull;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.disk.CheckedJson;
@@ -293,7 +294,7 @@ public final class SharedFiles {
         Map<String, String> files = new TreeMap<>();
         for (String name : names) {
             if (Files.exists(directory.resolve(name))) {
-                files.put(name, Files.readString(directory.resolve(name)));
+                files.put(name, GuardedFiles.readText(directory.resolve(name)));
             }
         }
         return files;

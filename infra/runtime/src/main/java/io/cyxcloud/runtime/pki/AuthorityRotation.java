@@ -4,6 +4,7 @@ import static io.cyxcloud.runtime.pki.CertificateAuthority.certificateFile;
 import static io.cyxcloud.runtime.pki.CertificateAuthority.keyFile;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.tls.Pem;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
@@ -28,7 +29,8 @@ public record AuthorityRotation(Path directory, Clock clock) {
 
     public RotationPhase lastPhase() throws IOException {
         return RotationPhase.of(
-                Files.readString(certificateFile(directory)), Files.readString(keyFile(directory)));
+                GuardedFiles.readText(certificateFile(directory)),
+                GuardedFiles.readText(keyFile(directory)));
     }
 
     /**
@@ -73,7 +75,7 @@ public record AuthorityRotation(Path directory, Clock clock) {
 
     private List<PeerIdentity> reissue() throws IOException {
         Path keys = keyFile(directory);
-        PemFiles.writePrivate(keys, Pem.blocks(Files.readString(keys)).getLast());
+        PemFiles.writePrivate(keys, Pem.blocks(GuardedFiles.readText(keys)).getLast());
         CertificateAuthority next = CertificateAuthority.open(directory, clock);
         next.editRecord(lines -> lines.contains(MARKER) ? lines : lines + MARKER + "\n");
         next.revocations().signAgain();

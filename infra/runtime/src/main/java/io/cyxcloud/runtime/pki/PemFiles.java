@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.pki;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.tls.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -63,7 +64,7 @@ public final class PemFiles {
         try {
             return (X509CRL)
                     CertificateFactory.getInstance("X.509")
-                            .generateCRL(new ByteArrayInputStream(Files.readAllBytes(file)));
+                            .generateCRL(new ByteArrayInputStream(GuardedFiles.readBytes(file)));
         } catch (GeneralSecurityException e) {
             throw new IOException(file + " is not a revocation list", e);
         }
@@ -74,7 +75,7 @@ public final class PemFiles {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509")
                             .generateCertificate(
-                                    new ByteArrayInputStream(Files.readAllBytes(file)));
+                                    new ByteArrayInputStream(GuardedFiles.readBytes(file)));
         } catch (GeneralSecurityException e) {
             throw new IOException(file + " is not a certificate", e);
         }
@@ -82,7 +83,7 @@ public final class PemFiles {
 
     static PrivateKey readKey(Path file) throws IOException {
         String body =
-                Pem.blocks(Files.readString(file))
+                Pem.blocks(GuardedFiles.readText(file))
                         .getFirst()
                         .replaceAll("-----[A-Z ]+-----|\\s", "");
         try {

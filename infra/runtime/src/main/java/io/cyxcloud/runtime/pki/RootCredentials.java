@@ -1,9 +1,9 @@
 package io.cyxcloud.runtime.pki;
 
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -28,7 +28,7 @@ public record RootCredentials(String accessKey, String secret) {
     public static RootCredentials read(Path file) {
         Map<String, String> values = new HashMap<>();
         try {
-            for (String line : Files.readAllLines(file)) {
+            for (String line : GuardedFiles.readText(file).lines().toList()) {
                 int at = line.indexOf('=');
                 if (at > 0) {
                     values.putIfAbsent(

@@ -112,6 +112,7 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
     public void configure(ConfigLoader loader, PeerRole role) {
         Roster roster;
         try {
+            run.guard();
             StableNames.install(run);
             roster = RosterFile.read(run.rosterFile());
         } catch (IOException e) {

@@ -44,7 +44,6 @@ import io.cyxcloud.server.roles.RulesWatch;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,13 +88,13 @@ public final class Machine implements AutoCloseable {
     private final CloseableStack logUsers = new CloseableStack();
     private final StartupWatch startup;
     private final Departure departure;
+    private final RunDirectoryKeeper runKeeper;
     private volatile @Nullable MachineRoles roles;
     private volatile @Nullable LogReplicas logReplicas;
     private volatile @Nullable ClusterStatusReader statusReader;
     private volatile boolean isStarted;
     private volatile BooleanSupplier lacksQuorum = () -> false;
     private int disklessRounds;
-    private volatile List<String> runProblems = List.of();
     private volatile Supplier<List<String>> linkProblems = List::of;
     private volatile Supplier<List<String>> warnings = List::of;
 
@@ -162,6 +161,7 @@ public final class Machine implements AutoCloseable {
         this.report = report;
         this.onFailure = onFailure;
         this.departure = new Departure(files, onFailure);
+        this.runKeeper = new RunDirectoryKeeper(files, this::announce, onFailure);
         String host = MachineFiles.listenHost(config);
         int s3Port = config.gateway().port();
         PortChoice.requireFree(MachineFiles.gatewayHost(options, config), s3Port, "--port");
@@ -213,6 +213,7 @@ public final class Machine implements AutoCloseable {
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
         monitor.healthChecks().expect(HealthChecks.SETUP);
         announce();
+        parts.add(runKeeper).start();
         files.disks().watch(this::onRound, replicas::use);
         startup.await(() -> replicas.pending().or(peers::pending));
         report.accept("The event log is running. Starting disks, metadata, S3 and the console...");
@@ -404,7 +405,7 @@ public final class Machine implements AutoCloseable {
 
             replicas.pending().filter(one -> !findings.contains(one)).ifPresent(findings::add);
         }
-        findings.addAll(runProblems);
+        runKeeper.problem().ifPresent(findings::add);
         findings.addAll(linkProblems.get());
         findings.addAll(warnings.get());
         return findings;
@@ -493,37 +494,6 @@ public final class Machine implements AutoCloseable {
                         : 0;
         if (disklessRounds == DISKLESS_ROUNDS_MAX) {
             onFailure.accept("no disk works: " + String.join("; ", files.disks().problems()));
-        }
-        // A logout or a cleaner of temporary files can delete the run directory.
-        try {
-            if (claimRunDirectory()
-                    && !(runProblems.isEmpty()
-                            && Files.exists(files.run().serverFile())
-                            && Files.exists(files.run().keyFile()))) {
-                files.shared().restoreRunDirectory();
-                files.roster().copyToRunDirectory();
-                announce();
-                runProblems = List.of();
-            }
-        } catch (IOException | OperatorException e) {
-            if (runProblems.isEmpty()) {
-                runProblems =
-                        List.of(
-                                "%s cannot restore its run directory (%s). Restart it with another RUNTIME_DIRECTORY"
-                                        .formatted(self().name(), e));
-                runProblems.forEach(LOG::warn);
-            }
-        }
-    }
-
-    /** Stops the machine if the roles would load another user's keys and certificates. */
-    private boolean claimRunDirectory() throws IOException {
-        try {
-            files.run().claim();
-            return true;
-        } catch (OperatorException e) {
-            onFailure.accept(String.valueOf(e.getMessage()));
-            return false;
         }
     }
 

@@ -4,20 +4,38 @@ import static io.cyxcloud.server.machine.ServerEnvironment.clusterSecret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.file.GuardedFiles;
+import io.cyxcloud.events.tls.TlsSnapshot;
+import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.ingest.keys.KeyFile;
 import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.disk.ClusterSecret;
 import io.cyxcloud.machine.disk.DiskSet;
+import io.cyxcloud.machine.disk.RosterFile;
+import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.shardstore.protocol.PeerIdentity;
+import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.shardstore.protocol.PeerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +113,78 @@ class MachineFilesTest {
             assertThat(files.run().keyFile()).doesNotExist();
         }
         assertThat(bait).exists();
+    }
+
+    /** A cleaner of temporary files judges each file by its own age. */
+    @Test
+    void eachDeletedFileOfTheRunDirectoryIsRestored(@TempDir Path home) throws IOException {
+        try (MachineFiles files = TestFiles.open(home, "a")) {
+            RunDirectory run = files.run();
+            List<String> failures = new ArrayList<>();
+            AtomicInteger restorations = new AtomicInteger();
+            var keeper =
+                    new RunDirectoryKeeper(files, restorations::incrementAndGet, failures::add);
+            keeper.check();
+            var _ = files.shared().certificate(new PeerIdentity(PeerRole.BROKER, "m1"));
+            MachineEntry other =
+                    MachineEntry.of(2, UUID.randomUUID(), "127.29.2.2", new PortBlock(16_321), 80);
+            files.roster()
+                    .update(roster -> roster.withMachine(other.withState(MachineState.REMOVED)));
+            keeper.check();
+            assertThat(restorations).as("new files cause no writes").hasValue(1);
+
+            List<Path> all;
+            try (Stream<Path> paths = Files.walk(run.root())) {
+                all = paths.filter(Files::isRegularFile).toList();
+            }
+            assertThat(all).contains(run.pki().resolve("ca.refused"));
+            for (Path file : all) {
+                Files.delete(file);
+                keeper.check();
+                assertThat(file).exists();
+                keeper.check();
+            }
+            DirectoryTree.delete(home.resolve("run"));
+            keeper.check();
+            assertThat(all).allMatch(Files::exists);
+            assertThat(keeper.problem()).isEmpty();
+            assertThat(failures).isEmpty();
+        }
+    }
+
+    /** The roles reload their files at any time, also before the machine notices the takeover. */
+    @Test
+    void filesThatAnotherUserCouldHavePlantedAreNotLoaded(@TempDir Path home) throws Throwable {
+        try (MachineFiles files = TestFiles.open(home, "a")) {
+            RunDirectory run = files.run();
+            TlsFiles tls = files.shared().certificate(new PeerIdentity(PeerRole.BROKER, "m1"));
+            List<ThrowingCallable> loads =
+                    List.of(
+                            () -> TlsSnapshot.read(tls),
+                            () -> PeerTls.self(tls),
+                            () -> CertificateAuthority.open(run.pki(), Clock.systemUTC()),
+                            () -> KeyFile.read(run.keyFile(), null),
+                            () -> RootCredentials.read(run.credentials()),
+                            () -> RosterFile.read(run.rosterFile()));
+            Path base = home.resolve("run");
+            Path moved = home.resolve("moved");
+
+            Files.setPosixFilePermissions(base, PosixFilePermissions.fromString("rwxrwxrwx"));
+            loads.forEach(load -> assertThatThrownBy(load).hasMessageContaining("is not trusted"));
+            Files.setPosixFilePermissions(base, RunDirectory.PRIVATE.value());
+
+            Files.createSymbolicLink(base, Files.move(base, moved));
+            loads.forEach(load -> assertThatThrownBy(load).hasMessageContaining("is not trusted"));
+            Files.delete(base);
+            Files.move(moved, base);
+
+            for (ThrowingCallable load : loads) {
+                load.call();
+            }
+            // Only root can give a directory away, so the test changes the expected owner.
+            GuardedFiles.guard(base, (Integer) Files.getAttribute(base, "unix:uid") + 1L);
+            loads.forEach(load -> assertThatThrownBy(load).hasMessageContaining("is not trusted"));
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.http;
 
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.s3.config.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -111,7 +112,7 @@ final class EndpointCertificate {
             if (Files.size(file) > FILE_BYTES_MAX) {
                 throw new IOException(file + " is too large for a PEM file (over 1 MiB)");
             }
-            return Buffer.buffer(Files.readAllBytes(file));
+            return Buffer.buffer(GuardedFiles.readBytes(file));
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         }

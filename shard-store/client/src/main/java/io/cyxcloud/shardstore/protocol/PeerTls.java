@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.protocol;
 
+import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.netty.handler.ssl.ClientAuth;
@@ -10,7 +11,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -100,7 +100,7 @@ public final class PeerTls {
     }
 
     static X509Certificate certificate(TlsFiles files) throws IOException {
-        try (InputStream in = Files.newInputStream(files.certificate())) {
+        try (InputStream in = GuardedFiles.open(files.certificate())) {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(in);
         } catch (GeneralSecurityException e) {
