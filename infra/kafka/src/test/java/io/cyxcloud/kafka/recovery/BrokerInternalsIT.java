@@ -103,7 +103,7 @@ class BrokerInternalsIT implements ReplicaServer.Owner {
         assertThat(committed).doesNotContain(0L, 1L);
     }
 
-    private enum Obstacle {
+    enum Obstacle {
         NO_QUORUM,
         BROKER_PORT_IN_USE,
         CONTROLLER_PORT_IN_USE
