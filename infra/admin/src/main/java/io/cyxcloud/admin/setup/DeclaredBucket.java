@@ -96,6 +96,13 @@ record DeclaredBucket(
         if (quota != null && !quota.equals(storedQuota(plan))) {
             plan.add("set quota of bucket " + name, BucketApi.SET_QUOTA, quota);
         }
+        if (exists && isPublic(documents.getOrDefault("policy", BucketDocuments.NONE))) {
+            XmlElement block = bucket.xml(bucket.request("GET", ""), "publicAccessBlock");
+            plan.require(
+                    !"true".equals(block.childText("RestrictPublicBuckets")),
+                    location,
+                    "its public access block keeps the bucket private. Turn off RestrictPublicBuckets, or declare no public policy");
+        }
         for (var document : documents.entrySet()) {
             byte[] found =
                     exists
@@ -135,12 +142,17 @@ record DeclaredBucket(
                     location,
                     "a new or changed lifecycle rule can expire this bucket's objects" + CONFIRM);
             subject += " (expires objects)";
-        } else if (setting.equals("policy") && BucketPolicy.parse(body, name).isPublic()) {
+        } else if (setting.equals("policy") && isPublic(wanted)) {
             subject += " (public)";
         }
         plan.add(
                 (found == null ? "set " : "replace ") + subject,
                 () -> bucket.client().call(bucket.request("PUT", "").with(setting, ""), body));
+    }
+
+    private boolean isPublic(String policy) {
+        return !policy.equals(BucketDocuments.NONE)
+                && BucketPolicy.parse(policy.getBytes(StandardCharsets.UTF_8), name).isPublic();
     }
 
     private BucketApi.QuotaRequest storedQuota(Plan plan) throws IOException, InterruptedException {

@@ -53,7 +53,8 @@ public final class ApplyCommand implements Callable<Integer> {
         Setup setup = Setup.read(file, System.getenv());
         PrintWriter out = spec.commandLine().getOut();
         S3Connection gateway = options.gateway();
-        try (AdminClient admin = options.open("apply");
+        // Only the server knows the notification targets in its own settings and environment.
+        try (AdminClient admin = options.openConsole();
                 RawS3Client s3 = gateway.open(Duration.ofMinutes(1))) {
             var clients =
                     new Setup.Clients(

@@ -128,6 +128,28 @@ class SetupFileIT {
     }
 
     @Test
+    void aTargetInTheServersSettingsCanBeUsedButNotReplaced() throws IOException {
+        assertThat(apply(1, "targets: {hook: {address: 'http://127.0.0.1:9/other'}}"))
+                .contains("settings or environment define the target hook");
+        apply(
+                0,
+                "buckets: {NAME: {notifications: [{target: hook, events: ['s3:ObjectCreated:*']}]}}");
+        assertThat(run(0)).isEqualTo(UNCHANGED);
+    }
+
+    @Test
+    void aBucketThatItsBlockKeepsPrivateIsNotReportedAsPublic() throws IOException {
+        objects.client()
+                .putPublicAccessBlock(b ->
+                        b.bucket(objects.name())
+                                .publicAccessBlockConfiguration(c -> c.restrictPublicBuckets(true)))
+                .join();
+        assertThat(apply(1, "buckets: {NAME: {public: true}}"))
+                .contains("keeps the bucket private");
+        assertThat(apply(0, "buckets: {NAME: {public: false}}")).isEqualTo(UNCHANGED);
+    }
+
+    @Test
     void aKeyFollowsTheFileAndItsPoliciesBindIt() throws IOException {
         String user =
                 "users: {NAME: {policies: [administrator, NAME], keys: [{accessKey: NAME, %s}]}}\n"
