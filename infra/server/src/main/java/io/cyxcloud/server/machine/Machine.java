@@ -96,7 +96,6 @@ public final class Machine implements AutoCloseable {
     private volatile BooleanSupplier lacksQuorum = () -> false;
     private int disklessRounds;
     private volatile Supplier<List<String>> linkProblems = List::of;
-    private volatile Supplier<List<String>> warnings = List::of;
 
     /**
      * Validates and locks the disks, founds or joins a cluster if they are new, and formats them.
@@ -208,7 +207,6 @@ public final class Machine implements AutoCloseable {
         ProcessMonitor monitor =
                 logUsers.add(ProcessMonitor.serve(shared.metrics(), "server", METRICS_PORT));
         monitor.export(memory());
-        warnings = monitor.healthChecks()::warnings;
         stopOnNewLog();
         monitor.healthChecks().expect(RoleKind.GATEWAY.command());
         monitor.healthChecks().expect(HealthChecks.SETUP);
@@ -407,7 +405,6 @@ public final class Machine implements AutoCloseable {
         }
         runKeeper.problem().ifPresent(findings::add);
         findings.addAll(linkProblems.get());
-        findings.addAll(warnings.get());
         return findings;
     }
 
