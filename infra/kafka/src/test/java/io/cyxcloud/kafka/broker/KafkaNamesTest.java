@@ -56,6 +56,7 @@ class KafkaNamesTest {
             delimiter = '|',
             value = {
                 "kafka/server/BrokerServer | controller to approve controlled shutdown",
+                "org/apache/kafka/coordinator/common/runtime/CoordinatorLoaderImpl | Coordinator loader is closed",
                 "kafka/cluster/Partition | exist in the leader node",
                 "org/apache/kafka/raft/QuorumState | smaller than last written",
                 "kafka/server/ReplicaManager | to exist, but it was missing. Creating...",

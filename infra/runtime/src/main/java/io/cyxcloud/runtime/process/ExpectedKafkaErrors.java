@@ -36,7 +36,12 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                     // The groups have moved to another replica, as when several machines start or
                     // stop.
                     case "org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime" ->
-                            isCausedBy(event, NotLeaderOrFollowerException.class);
+                            isCausedBy(event, NotLeaderOrFollowerException.class)
+                                    // This replica stops while it loads the groups of another.
+                                    || says(event, "Coordinator loader is closed");
+                    // The transactions have moved in the same way. Their producers retry.
+                    case "kafka.coordinator.transaction.TransactionCoordinator" ->
+                            says(event, "error NOT_COORDINATOR");
                     // Other machines have stopped. Each writer retries ten times a second, and
                     // reports its own failure.
                     case "kafka.server.ReplicaManager" ->
