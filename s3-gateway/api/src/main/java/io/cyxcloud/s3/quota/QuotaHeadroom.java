@@ -3,6 +3,7 @@ package io.cyxcloud.s3.quota;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.api.query.StoredSize;
+import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.protocol.core.S3Error;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,12 +33,13 @@ final class QuotaHeadroom {
         if (isAbove(total.sizeBytes(), quota.sizeBytesMax())
                 || isAbove(total.objectCount(), quota.objectCountMax())) {
             throw S3Error.QUOTA_EXCEEDED.failure(
-                    "%s may hold %s. Current usage is %d bytes in %s, and this request would exceed the quota."
+                    "%s may hold %s. Current usage is %d bytes in %s, including the writes attempted in the last %d s, and this request would exceed the quota."
                             .formatted(
                                     subject,
                                     describeLimits(),
                                     stored.sizeBytes(),
-                                    Plural.of(stored.objectCount(), "object")));
+                                    Plural.of(stored.objectCount(), "object"),
+                                    BucketCache.TTL.toSeconds()));
         }
         stored = total;
     }

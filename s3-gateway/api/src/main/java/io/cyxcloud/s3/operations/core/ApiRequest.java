@@ -54,7 +54,11 @@ public record ApiRequest(ApiOperation api, Operation operation, RequestHead head
             } else if (isHeader(api, header)) {
                 putOnce(queryHeaders, header, headerValue(header, parameter.value()));
             } else if (!api.route().isRead() || S3Api.changesRead(api, parameter.name())) {
-                throw Member.notImplemented(name, "is not implemented for " + api.name() + ".");
+                throw Member.notImplemented(
+                        name,
+                        name.startsWith("?replication-")
+                                ? "is not implemented. In place of 'mc replicate', use 'cyxcloud replication'."
+                                : "is not implemented for " + api.name() + ".");
             }
         }
         // The JavaScript SDK presigns before the body is known, and adds this to every PUT URL.
