@@ -9,7 +9,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
-from clientchecks.harness import COMMAND_SECONDS_MAX, check, require, require_equal
+from clientchecks.harness import COMMAND_SECONDS_MAX, CYXCLOUD, check, require, require_equal, run
 
 SECRET = "secret-1"
 DATA = "a/mc-admin/file"
@@ -131,6 +131,10 @@ def a_deny_binds_an_administrator(root):
     ann = root.as_key("ann")
     require("ann" in [row["accessKey"] for row in ann("admin user ls a")], "ann is not listed")
     ann.fails(f"admin user add a eve {SECRET}", "AccessDenied")
+    keyless = {"Effect": "Deny", "Action": ["admin:CreateServiceAccount"]}
+    root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]}, keyless)
+    ann.fails(f"admin user add a eve {SECRET}", "AccessDenied")
+    require("eve" not in [row["accessKey"] for row in root("admin user ls a")], "a denial left a user without a key")
     ann("admin policy detach a mc-admin --user ann")
     ann.fails("admin user ls a", "AccessDenied")
 
@@ -139,7 +143,12 @@ def quotas_information_and_other_calls(root):
     root("quota set a/mc-admin --size 1GB")
     require_equal(root("quota info a/mc-admin")[0]["quota"], 10**9)
     root.as_key("ann").fails("quota clear a/mc-admin", "AccessDenied")
+    keys = {"AWS_ACCESS_KEY_ID": root.key, "AWS_SECRET_ACCESS_KEY": root.secret}
+    quota = (CYXCLOUD, "bucket", "quota", "mc-admin", "--endpoint", root.endpoint)
+    unlimited = run(*quota, "--size", "0", env=keys)
+    require(run(*quota, "--size", "1GiB", "--objects", "1", env=keys) != unlimited, "the limits are not shown")
     root("quota clear a/mc-admin")
+    require_equal(run(*quota, env=keys), unlimited)
     require_equal(root("quota info a/mc-admin")[0].get("quota"), None)
     require_equal(root("stat a/mc-admin")[0]["Usage"]["objectsCount"], 1)
     require_equal(root("admin info a")[0]["info"]["servers"][0]["state"], "online")

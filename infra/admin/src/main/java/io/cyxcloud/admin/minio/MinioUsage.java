@@ -42,11 +42,12 @@ final class MinioUsage {
         // Newer clients set the size, and older ones the quota.
         long sizeBytes = body.path(body.path("size").asLong() > 0 ? "size" : "quota").asLong();
         String bucket = call.parameter("bucket");
+        Long objectCount = sizeBytes == 0 ? 0L : null; // 'mc quota clear' sends the size 0
         try {
             var _ =
                     call.call(
                             BucketApi.SET_QUOTA,
-                            new BucketApi.QuotaRequest(bucket, sizeBytes, null));
+                            new BucketApi.QuotaRequest(bucket, sizeBytes, objectCount));
         } catch (AdminException e) {
             throw e.status() == 404 ? S3Error.NO_SUCH_BUCKET.failure() : e;
         }

@@ -34,6 +34,11 @@ final class MinioUsers {
             throw AdminException.conflict(
                     "the access key " + name + " is taken: choose another name");
         }
+        // A denial must not leave a user without a key.
+        call.requireAny(call.forKeysOf(name, UserApi.EDIT_OWN_KEY, UserApi.CREATE_KEY));
+        if (disabled) {
+            call.requireAny(UserApi.SET_STATUS);
+        }
         boolean isNew =
                 !call.isSelf(name)
                         && call.create(UserApi.CREATE, new UserApi.NewUser(name, null, false));

@@ -12,15 +12,16 @@ import java.util.stream.Stream;
 final class MinioAdminActions {
     /**
      * Actions here, and all of MinIO's actions whose effect they can have. An Allow must cover all
-     * of those, and a Deny any.
+     * of those, and a Deny any. An Allow must also cover those after a plus sign, because {@code
+     * mc} adds or removes a user together with its key.
      */
     private static final String TABLE =
             """
             admin:GetStatus = ServerInfo
             admin:GetBucketUsage = GetBucketQuota DataUsageInfo
             admin:SetBucketQuota = SetBucketQuota
-            iam:CreateUser = CreateUser
-            iam:DeleteUser = DeleteUser
+            iam:CreateUser = CreateUser + CreateServiceAccount
+            iam:DeleteUser = DeleteUser + RemoveServiceAccount
             iam:ListUsers = ListUsers
             iam:GetUser iam:GetUserPolicy iam:List*UserPolicies iam:ListGroupsForUser = GetUser
             iam:UpdateUser = EnableUser DisableUser
@@ -45,18 +46,18 @@ final class MinioAdminActions {
 
     /** Even {@code admin:*} grants only the table, so that no Deny lacks its equivalent. */
     static Set<String> allowed(MinioActions actions) {
-        return select(theirs -> theirs.allMatch(actions::covers));
+        return select(row -> names(row).allMatch(actions::covers));
     }
 
     static Set<String> denied(MinioActions actions) {
-        return select(theirs -> theirs.anyMatch(actions::covers));
+        return select(row -> names(row.replaceFirst(" \\+ .*", "")).anyMatch(actions::covers));
     }
 
     /** Explains each action of the table that an Allow covers, but that grants nothing. */
     static List<String> withoutEffect(MinioActions actions) {
         Map<Boolean, List<List<String>>> rows =
                 TABLE.lines()
-                        .map(line -> theirs(line.split(" = ", 2)).toList())
+                        .map(line -> names(line.split(" = ", 2)[1]).toList())
                         .collect(
                                 Collectors.partitioningBy(
                                         row -> row.stream().allMatch(actions::covers)));
@@ -73,14 +74,14 @@ final class MinioAdminActions {
                 .toList();
     }
 
-    private static Stream<String> theirs(String[] row) {
-        return Stream.of(row[1].split(" ", -1)).map("admin:"::concat);
+    private static Stream<String> names(String theirs) {
+        return Stream.of(theirs.split("[ +]+", -1)).map("admin:"::concat);
     }
 
-    private static Set<String> select(Predicate<Stream<String>> applies) {
+    private static Set<String> select(Predicate<String> applies) {
         return TABLE.lines()
                 .map(line -> line.split(" = ", 2))
-                .filter(row -> applies.test(theirs(row)))
+                .filter(row -> applies.test(row[1]))
                 .flatMap(row -> Stream.of(row[0].split(" ", -1)))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
