@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -503,6 +505,25 @@ class S3GatewayIT {
         assertThat(s3.listObjectsV2(b -> b.bucket(BUCKET).prefix("del/")).contents())
                 .extracting(S3Object::key)
                 .containsExactly("del/4");
+    }
+
+    @Test
+    void deletesKeysWithManyEscapesOrSaysToSendFewer() {
+        String key = "&".repeat(1_024);
+        put(key, bytes(1));
+        var id = ObjectIdentifier.builder().key(key).build();
+        // Quiet, because the JDK's limit on escapes also applies to the SDK's parser.
+        IntFunction<Delete> copies =
+                count ->
+                        Delete.builder()
+                                .objects(Collections.nCopies(count, id))
+                                .quiet(true)
+                                .build();
+
+        assertThatThrownBy(() -> s3.deleteObjects(b -> b.bucket(BUCKET).delete(copies.apply(500))))
+                .hasMessageContaining("Send fewer keys");
+        s3.deleteObjects(b -> b.bucket(BUCKET).delete(copies.apply(200)));
+        assertThat(s3.listObjectsV2(b -> b.bucket(BUCKET).prefix("&")).contents()).isEmpty();
     }
 
     @Test

@@ -289,7 +289,7 @@ class RequestParsingTest {
                 () -> XmlElement.parse(document.getBytes(StandardCharsets.UTF_8), "Delete"));
     }
 
-    /** The largest DeleteObjects request, or listing, has ten times the JDK's limit of escapes. */
+    /** The largest page of a listing has ten times the JDK's limit of escapes. */
     @Test
     void readsXmlWhoseKeysAreAllEscapes() {
         String object = "<Object><Key>" + "&amp;".repeat(1_024) + "</Key></Object>";
