@@ -6,6 +6,9 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -60,14 +63,18 @@ public record S3Connection(
                 new RawS3Client.Route(endpoint, () -> signer("s3"), trust, proxy(), silenceMax));
     }
 
-    /** Reads the standard system properties and environment variables. */
+    /**
+     * Reads the standard system properties and environment variables. None applies to this
+     * machine's own addresses.
+     */
     private @Nullable URI proxy() {
         ProxyConfigProvider proxy =
                 ProxyConfigProvider.fromSystemEnvironmentSettings(true, true, endpoint.getScheme());
         String host = endpoint.getHost().toLowerCase(Locale.ROOT);
         if (proxy == null
                 || proxy.host() == null
-                || proxy.nonProxyHosts().stream().anyMatch(host::matches)) {
+                || proxy.nonProxyHosts().stream().anyMatch(host::matches)
+                || isOwnAddress(host)) {
             return null;
         }
         try {
@@ -83,6 +90,16 @@ public record S3Connection(
                     null);
         } catch (URISyntaxException e) {
             throw new OperatorException("invalid proxy host " + proxy.host());
+        }
+    }
+
+    private static boolean isOwnAddress(String host) {
+        try {
+            InetAddress address = InetAddress.ofLiteral(host);
+            return address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IllegalArgumentException | SocketException e) {
+            return false; // a host name
         }
     }
 

@@ -57,6 +57,26 @@ class S3ConnectionTest {
         assertFails(new S3Connection(plain, tls.region(), tls.credentials(), null), "use https://");
     }
 
+    @Test
+    void aProxyIsNotUsedForThisMachine() throws Exception {
+        TlsFiles own = issue("own", 0);
+        S3Connection local = serve(own, own, true).pinning(own.certificate());
+        System.setProperty("https.proxyHost", "127.0.0.1");
+        System.setProperty("https.proxyPort", "9");
+        try {
+            callS3(local);
+            URI remote = URI.create("https://192.0.2.1");
+            assertThatThrownBy(() ->
+                            callS3(
+                                    new S3Connection(
+                                            remote, local.region(), local.credentials(), null)))
+                    .hasMessageContaining("127.0.0.1:9");
+        } finally {
+            System.clearProperty("https.proxyHost");
+            System.clearProperty("https.proxyPort");
+        }
+    }
+
     private TlsFiles issue(String name, int daysAgo) throws IOException {
         return CertificateAuthority.create(
                         directory.resolve(name),
