@@ -135,6 +135,17 @@ def a_deny_binds_an_administrator(root):
     root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]}, keyless)
     ann.fails(f"admin user add a eve {SECRET}", "AccessDenied")
     require("eve" not in [row["accessKey"] for row in root("admin user ls a")], "a denial left a user without a key")
+    root(f"admin user add a eve {SECRET}")
+    root("admin group add a mc-eve eve")
+    root("admin policy attach a readonly --user eve")
+    for denied in ("admin:RemoveUserFromGroup", "admin:UpdatePolicyAssociation"):
+        deny = {"Effect": "Deny", "Action": [denied]}
+        root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]}, deny)
+        ann.fails("admin user rm a eve", "AccessDenied")
+        require(root.as_key("eve").reads(), "a denied removal deleted the user's key")
+    root("admin user rm a eve")
+    root("admin group rm a mc-eve")
+    root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]})
     ann("admin policy detach a mc-admin --user ann")
     ann.fails("admin user ls a", "AccessDenied")
 

@@ -3,9 +3,11 @@ package io.cyxcloud.admin.minio;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.auth.core.AccessKeys.StoredKey;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.request.Reply;
@@ -85,6 +87,13 @@ final class MinioUsers {
         call.requireAny(UserApi.DELETE);
         for (UserApi.User user : withHolder(call, call.parameter("accessKey"))) {
             call.caller.require(UserApi.DELETE.action(), user.arn());
+            // A denial must not leave a user without its key.
+            if (!groups(call, user).isEmpty()) {
+                call.requireAny(UserApi.REMOVE_MEMBER);
+            }
+            if (!MinioAttachments.attached(call, Entity.user(user.name())).isEmpty()) {
+                call.requireAny(PolicyApi.of(EntityKind.USER).detach());
+            }
             for (UserApi.Key key : call.visible(user.keys(), "iam:ListAccessKeys")) {
                 call.change(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey()));
             }
