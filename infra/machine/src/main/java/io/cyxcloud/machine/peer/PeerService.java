@@ -281,7 +281,9 @@ public final class PeerService implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (IOException | RuntimeException e) {
-                LOG.warn("failed to update the address or the certificates: {}", e.toString());
+                if (!closed) {
+                    LOG.warn("failed to update the address or the certificates: {}", e.toString());
+                }
             }
         }
     }
