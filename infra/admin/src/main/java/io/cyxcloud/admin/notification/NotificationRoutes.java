@@ -68,8 +68,8 @@ public final class NotificationRoutes {
     }
 
     private None delete(String name) {
-        requireNotConfigured(name);
         if (!managed.remove(name)) {
+            requireNotConfigured(name);
             throw notFound(name);
         }
         return None.VALUE;

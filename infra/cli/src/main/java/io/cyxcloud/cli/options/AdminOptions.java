@@ -33,7 +33,7 @@ public final class AdminOptions {
 
     /** Opens a client of a running console, also for a local cluster. The caller must close it. */
     public AdminClient openConsole() throws InterruptedException {
-        return connect(aws.connection(cluster));
+        return connect(aws.consoleConnection(cluster));
     }
 
     private static AdminClient connect(S3Connection connection) throws InterruptedException {

@@ -79,6 +79,14 @@ final class AwsOptions {
                 .orElseGet(() -> rootOf(cluster, ServerInfo::endpoint));
     }
 
+    /**
+     * Like {@link #connection}, but with a local cluster's console, which may have another host.
+     */
+    S3Connection consoleConnection(BrokerOptions cluster) {
+        return remote(cluster, System.getenv())
+                .orElseGet(() -> rootOf(cluster, ServerInfo::localConsole));
+    }
+
     /** Like {@link #connection}, but with the address at which others reach a local cluster. */
     S3Connection publicConnection(BrokerOptions cluster) {
         return remote(cluster, System.getenv())

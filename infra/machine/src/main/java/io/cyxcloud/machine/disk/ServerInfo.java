@@ -16,6 +16,7 @@ import java.util.List;
  * @param publicEndpoint the S3 endpoint's URL for links
  * @param certificate the absolute path of the endpoint's TLS certificate, or empty
  * @param console the console's URL for other machines
+ * @param localConsole the console's URL on this machine
  * @param database the JDBC URL of its projection, or empty
  * @param topicPrefix its {@code kafka.topicPrefix}
  * @param directories the absolute paths of its disks
@@ -29,6 +30,7 @@ public record ServerInfo(
         String publicEndpoint,
         String certificate,
         String console,
+        String localConsole,
         String database,
         String topicPrefix,
         List<String> directories) {
@@ -47,6 +49,7 @@ public record ServerInfo(
             String publicEndpoint,
             String certificate,
             String console,
+            String localConsole,
             String database,
             String topicPrefix,
             List<String> directories) {
@@ -60,6 +63,7 @@ public record ServerInfo(
                 publicEndpoint,
                 certificate,
                 console,
+                localConsole,
                 database,
                 topicPrefix,
                 directories);
@@ -88,6 +92,7 @@ public record ServerInfo(
                 fields.path("publicEndpoint").asText(fields.required("endpoint").asText()),
                 fields.path("certificate").asText(),
                 fields.path("console").asText(),
+                fields.path("localConsole").asText(),
                 fields.path("database").asText(),
                 fields.path("topicPrefix").asText(),
                 directories);

@@ -30,6 +30,7 @@ class ServerInfoTest {
                         "https://h",
                         "/s3.crt",
                         "http://h:8",
+                        "http://[::1]:8",
                         "jdbc:postgresql:db",
                         "prod.",
                         List.of("/a", "/b"));
@@ -49,7 +50,8 @@ class ServerInfoTest {
             ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
             long startedMs = child.info().startInstant().orElseThrow().toEpochMilli();
             var server =
-                    new ServerInfo(MACHINE, pid, startedMs, "", "", "", "", "", "", "", List.of());
+                    new ServerInfo(
+                            MACHINE, pid, startedMs, "", "", "", "", "", "", "", "", List.of());
             await().until(server::runs);
 
             child.destroyForcibly();

@@ -118,7 +118,7 @@ final class TestMachine implements AutoCloseable, Departures {
         service = PeerService.start(config(), store(), files(), this, fatal::complete, clock);
         run().announce(
                         ServerInfo.ofThisProcess(
-                                identity, address, "", "", "", "", "", "", List.of()));
+                                identity, address, "", "", "", "", "", "", "", List.of()));
         return this;
     }
 

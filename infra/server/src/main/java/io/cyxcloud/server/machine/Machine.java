@@ -337,9 +337,13 @@ public final class Machine implements AutoCloseable {
     }
 
     public String consoleUrl() {
+        return consoleUrl(address());
+    }
+
+    private String consoleUrl(String usualHost) {
         String host = config.console().host();
         boolean isSpecific = options.settings().isSet("console.host") && !host.matches("[0.:]+");
-        return url(scheme(), isSpecific ? host : address(), consolePort);
+        return url(scheme(), isSpecific ? host : usualHost, consolePort);
     }
 
     /**
@@ -514,6 +518,7 @@ public final class Machine implements AutoCloseable {
                                         ? ""
                                         : Path.of(certificate).toAbsolutePath().toString(),
                                 consoleUrl(),
+                                consoleUrl(local),
                                 config.projection().jdbcUrl(),
                                 config.kafka().topicPrefix(),
                                 files.disks().directories().stream().map(Path::toString).toList()));

@@ -22,6 +22,8 @@ import java.util.Set;
 /** Starts the delivery of S3 event notifications. */
 final class NotificationsRole {
     private static final Duration POLL = Duration.ofSeconds(2);
+    private static final String HIDDEN =
+            "this machine's settings hide the stored notification target %s. Remove one of the two, and restart";
 
     private NotificationsRole() {}
 
@@ -60,7 +62,12 @@ final class NotificationsRole {
                         "notification targets",
                         () -> {
                             Set<String> names = new HashSet<>(managed.list().keySet());
-                            names.removeAll(configured);
+                            // A machine without this setting accepts such a target.
+                            for (String name : configured) {
+                                if (names.remove(name)) {
+                                    cluster.context().healthChecks().warn(HIDDEN.formatted(name));
+                                }
+                            }
                             service.serve(names);
                             return POLL;
                         }));

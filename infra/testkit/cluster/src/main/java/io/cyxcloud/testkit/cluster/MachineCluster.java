@@ -84,7 +84,7 @@ public final class MachineCluster extends TestCluster {
             }
             Awaitility.await("the console")
                     .atMost(TestServer.WAIT_MAX)
-                    .until(() -> isListening(console().getPort()));
+                    .until(() -> isListening(console().getHost(), console().getPort()));
             awaitHealthy(disks.size());
         } catch (Exception e) {
             close();

@@ -123,7 +123,11 @@ public abstract sealed class TestCluster implements Closeable
 
     /** Returns whether a loopback port accepts connections. */
     public static boolean isListening(int port) {
-        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        return isListening(InetAddress.getLoopbackAddress().getHostAddress(), port);
+    }
+
+    static boolean isListening(String host, int port) {
+        try (Socket _ = new Socket(host, port)) {
             return true;
         } catch (IOException e) {
             return false;
