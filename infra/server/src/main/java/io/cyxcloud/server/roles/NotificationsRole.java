@@ -22,8 +22,6 @@ import java.util.Set;
 /** Starts the delivery of S3 event notifications. */
 final class NotificationsRole {
     private static final Duration POLL = Duration.ofSeconds(2);
-    private static final String HIDDEN =
-            "this machine's settings hide the stored notification target %s. Remove one of the two, and restart";
 
     private NotificationsRole() {}
 
@@ -65,11 +63,16 @@ final class NotificationsRole {
                             // A machine without this setting accepts such a target.
                             for (String name : configured) {
                                 if (names.remove(name)) {
-                                    cluster.context().healthChecks().warn(HIDDEN.formatted(name));
+                                    cluster.context().healthChecks().warn(hidden(name));
                                 }
                             }
                             service.serve(names);
                             return POLL;
                         }));
+    }
+
+    private static String hidden(String name) {
+        return "this machine's settings hide the stored notification target %s. Remove one of the two, and restart"
+                .formatted(name);
     }
 }
