@@ -59,9 +59,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -77,6 +80,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("faults")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init")
 class JobsIT {
     /** At the jobs' rates, each key takes a second. */
@@ -166,6 +170,8 @@ class JobsIT {
         opened.close();
     }
 
+    /** Runs first: another test pauses and resumes a job, which any worker may then take. */
+    @Order(1)
     @ParameterizedTest
     @EnumSource(names = "NOTIFICATION", mode = EnumSource.Mode.EXCLUDE) // It only stores a target.
     void finishesAndItsFormerOwnerCannotWrite(JobKind kind) throws Exception {
