@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * <p>During a rotation, the CA file has several certificates, oldest first. All are trusted.
  *
  * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of five files, and
- * read a new snapshot when it returns false.
+ * call {@link #reload} when it returns false.
  */
 public final class TlsSnapshot {
     /** The extension of the file with the refused names. */
@@ -70,20 +70,37 @@ public final class TlsSnapshot {
      * @throws IOException if a file is unreadable or the files do not match each other
      */
     public static TlsSnapshot read(TlsFiles files) throws IOException {
+        return read(files, Set.of(), Set.of());
+    }
+
+    /**
+     * Reads the files again, and fails as {@link #read} does. A list that has disappeared stays in
+     * force, because a deleted file must not readmit anyone.
+     */
+    public TlsSnapshot reload() throws IOException {
+        return read(files, revoked, refusedSubjects);
+    }
+
+    private static TlsSnapshot read(
+            TlsFiles files, Set<BigInteger> revokedBefore, Set<String> refusedBefore)
+            throws IOException {
         // Take the stamps first, so that a change during the read is detected later.
         List<Object> stamps = stamps(files);
         try {
             List<X509Certificate> chain = certificates(files.certificate());
             PrivateKey key = readKey(files, chain.getFirst().getPublicKey());
             List<X509Certificate> authorities = certificates(files.authority());
+            Path refused = besideAuthority(files, REFUSED);
             return new TlsSnapshot(
                     files,
                     stamps,
                     chain,
                     key,
                     authorities,
-                    revoked(files, authorities),
-                    refusedSubjects(files));
+                    Files.exists(revocationListPath(files))
+                            ? revoked(revocationListPath(files), authorities)
+                            : revokedBefore,
+                    Files.exists(refused) ? refusedSubjects(refused) : refusedBefore);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
                     "cannot load the TLS files of " + files.certificate() + ": " + e.getMessage(),
@@ -166,14 +183,11 @@ public final class TlsSnapshot {
                 .resolveSibling((dot < 0 ? name : name.substring(0, dot)) + extension);
     }
 
-    private static Set<String> refusedSubjects(TlsFiles files) throws IOException {
-        Path file = besideAuthority(files, REFUSED);
-        return Files.exists(file)
-                ? GuardedFiles.readText(file)
-                        .lines()
-                        .map(name -> "CN=" + name)
-                        .collect(Collectors.toUnmodifiableSet())
-                : Set.of();
+    private static Set<String> refusedSubjects(Path file) throws IOException {
+        return GuardedFiles.readText(file)
+                .lines()
+                .map(name -> "CN=" + name)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static List<Object> stamps(TlsFiles files) throws IOException {
@@ -237,12 +251,8 @@ public final class TlsSnapshot {
         return signature.verify(signed);
     }
 
-    private static Set<BigInteger> revoked(TlsFiles files, List<X509Certificate> authorities)
+    private static Set<BigInteger> revoked(Path file, List<X509Certificate> authorities)
             throws IOException, GeneralSecurityException {
-        Path file = revocationListPath(files);
-        if (!Files.exists(file)) {
-            return Set.of();
-        }
         X509CRL list =
                 (X509CRL)
                         CertificateFactory.getInstance("X.509")

@@ -141,7 +141,7 @@ final class PeerSockets {
     private synchronized @Nullable TlsSnapshot snapshot() throws IOException {
         if (files != null && (loaded == null || !loaded.isCurrent())) {
             try {
-                loaded = TlsSnapshot.read(files);
+                loaded = loaded == null ? TlsSnapshot.read(files) : loaded.reload();
             } catch (IOException e) {
                 if (loaded == null) { // otherwise a renewal is in progress
                     throw e;

@@ -57,6 +57,26 @@ class AuthorityRotationTest {
     }
 
     @Test
+    void aDeletedListReadmitsNobodyAndBlocksNoRotation() throws Exception {
+        var revoked = TlsSnapshot.read(old.issue(REVOKED, List.of())).certificate();
+        var refused = TlsSnapshot.read(old.issue(ANALYST, List.of())).certificate();
+        old.revoke(REVOKED);
+        String name = refused.getSubjectX500Principal().getName().substring("CN=".length());
+        Path names = Files.writeString(rotation.directory().resolve("ca.refused"), name);
+        TlsSnapshot before = TlsSnapshot.read(disk);
+
+        Files.delete(names);
+        Files.delete(TlsSnapshot.revocationListPath(disk));
+        rotation.run(TRUST);
+
+        TlsSnapshot after = before.reload().reload();
+        assertThat(after.authorities()).hasSize(2);
+        assertThat(List.of(revoked, refused))
+                .allMatch(after::isRevoked)
+                .noneMatch(TlsSnapshot.read(disk)::isRevoked);
+    }
+
+    @Test
     void enforcesTheOrder() throws Exception {
         assertThatThrownBy(() -> rotation.run(RETIRE)).hasMessageContaining("no rotation");
         rotation.run(TRUST);

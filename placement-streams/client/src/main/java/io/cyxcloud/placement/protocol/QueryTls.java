@@ -111,7 +111,7 @@ public final class QueryTls {
                     try {
                         if (!snapshot.isCurrent()) {
                             TlsSnapshot previous = snapshot;
-                            snapshot = TlsSnapshot.read(files);
+                            snapshot = previous.reload();
                             reload.get()
                                     .onSuccess(_ ->
                                             LOG.info(

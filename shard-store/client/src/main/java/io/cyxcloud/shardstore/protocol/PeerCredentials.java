@@ -57,7 +57,7 @@ public final class PeerCredentials {
         this.files = files;
         this.side = side;
         this.rejections = rejections;
-        this.loaded = load();
+        this.loaded = load(TlsSnapshot.read(files));
     }
 
     /**
@@ -157,7 +157,7 @@ public final class PeerCredentials {
     private synchronized void refresh(long now) {
         try {
             if (!loaded.snapshot().isCurrent()) {
-                loaded = load();
+                loaded = load(loaded.snapshot().reload());
                 LOG.info("reloaded the TLS files of {}", files.certificate());
             }
         } catch (IOException e) {
@@ -168,8 +168,7 @@ public final class PeerCredentials {
         checkedNanos = now; // Last, so that other threads wait for the new files.
     }
 
-    private Loaded load() throws IOException {
-        TlsSnapshot snapshot = TlsSnapshot.read(files);
+    private Loaded load(TlsSnapshot snapshot) throws IOException {
         PeerTrust trust = PeerTrust.of(snapshot, rejections);
         return switch (side) {
             case SERVER ->
