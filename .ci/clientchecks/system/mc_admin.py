@@ -25,6 +25,10 @@ class Mc:
     def as_key(self, key, secret=SECRET):
         return Mc(self.program, self.endpoint, key, secret)
 
+    def cyxcloud(self, *arguments):
+        keys = {"AWS_ACCESS_KEY_ID": self.key, "AWS_SECRET_ACCESS_KEY": self.secret}
+        return run(CYXCLOUD, *arguments, "--endpoint", self.endpoint, env=keys)
+
     def attempt(self, line, statements):
         """The word FILE stands for a policy with the statements."""
         url = urllib.parse.urlsplit(self.endpoint)
@@ -143,9 +147,17 @@ def a_deny_binds_an_administrator(root):
         root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]}, deny)
         ann.fails("admin user rm a eve", "AccessDenied")
         require(root.as_key("eve").reads(), "a denied removal deleted the user's key")
+    root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]})
+    on_one_group = {"Effect": "Deny", "Action": "iam:RemoveUserFromGroup", "Resource": "arn:aws:iam::*:group/mc-eve"}
+    with tempfile.NamedTemporaryFile("w") as file:
+        json.dump({"Version": "2012-10-17", "Statement": [on_one_group]}, file)
+        file.flush()
+        root.cyxcloud("user", "policy", "attach", "ann", "one-group", "--inline", file.name)
+    ann.fails("admin user rm a eve", "AccessDenied")
+    require(root.as_key("eve").reads(), "a denial on one group deleted the user's key")
+    root.cyxcloud("user", "policy", "detach", "ann", "one-group", "--inline")
     root("admin user rm a eve")
     root("admin group rm a mc-eve")
-    root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]})
     ann("admin policy detach a mc-admin --user ann")
     ann.fails("admin user ls a", "AccessDenied")
 
@@ -154,12 +166,11 @@ def quotas_information_and_other_calls(root):
     root("quota set a/mc-admin --size 1GB")
     require_equal(root("quota info a/mc-admin")[0]["quota"], 10**9)
     root.as_key("ann").fails("quota clear a/mc-admin", "AccessDenied")
-    keys = {"AWS_ACCESS_KEY_ID": root.key, "AWS_SECRET_ACCESS_KEY": root.secret}
-    quota = (CYXCLOUD, "bucket", "quota", "mc-admin", "--endpoint", root.endpoint)
-    unlimited = run(*quota, "--size", "0", env=keys)
-    require(run(*quota, "--size", "1GiB", "--objects", "1", env=keys) != unlimited, "the limits are not shown")
+    quota = ("bucket", "quota", "mc-admin")
+    unlimited = root.cyxcloud(*quota, "--size", "0")
+    require(root.cyxcloud(*quota, "--size", "1GiB", "--objects", "1") != unlimited, "the limits are not shown")
     root("quota clear a/mc-admin")
-    require_equal(run(*quota, env=keys), unlimited)
+    require_equal(root.cyxcloud(*quota), unlimited)
     require_equal(root("quota info a/mc-admin")[0].get("quota"), None)
     require_equal(root("stat a/mc-admin")[0]["Usage"]["objectsCount"], 1)
     require_equal(root("admin info a")[0]["info"]["servers"][0]["state"], "online")

@@ -149,6 +149,31 @@ public final class AdminService {
     public <Q extends Record, R> R call(Caller caller, Endpoint<Q, R> endpoint, Supplier<Q> parser)
             throws IOException, InterruptedException {
         Route<Q, R> route = route(endpoint);
+        Q request = authorize(caller, endpoint, parser);
+        if (endpoint.method() == Endpoint.Method.GET) {
+            return route.handler().handle(caller, request);
+        }
+        JsonNode recorded = Documents.redacted(request);
+        if (endpoint.access() == Endpoint.Access.OWN && !caller.isAllowed(endpoint.action(), "*")) {
+            selfService.charge(caller, recorded.toString().length());
+        }
+        AuditTrail.Pending pending = audit.begin(caller, endpoint, recorded);
+        try {
+            R response = route.handler().handle(caller, request);
+            pending.end(200, "");
+            return response;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            pending.end(
+                    AdminException.of(e).map(AdminException::status).orElse(500),
+                    String.valueOf(e.getMessage()));
+            throw e;
+        }
+    }
+
+    /** Returns the request if {@link #call} would pass it to its handler, and else throws alike. */
+    public <Q extends Record> Q authorize(
+            Caller caller, Endpoint<Q, ?> endpoint, Supplier<Q> parser) {
+        Route<Q, ?> route = route(endpoint);
         boolean perResource = endpoint.access() == Endpoint.Access.RESOURCE;
         // Without a permission on all resources, only a valid request can be authorized.
         boolean permitted = permits(caller, endpoint);
@@ -172,24 +197,7 @@ public final class AdminService {
                 && caller.isDenied(endpoint.action(), route.resource().apply(request))) {
             throw deny(caller, endpoint, route.resource().apply(request));
         }
-        if (endpoint.method() == Endpoint.Method.GET) {
-            return route.handler().handle(caller, request);
-        }
-        JsonNode recorded = Documents.redacted(request);
-        if (endpoint.access() == Endpoint.Access.OWN && !caller.isAllowed(endpoint.action(), "*")) {
-            selfService.charge(caller, recorded.toString().length());
-        }
-        AuditTrail.Pending pending = audit.begin(caller, endpoint, recorded);
-        try {
-            R response = route.handler().handle(caller, request);
-            pending.end(200, "");
-            return response;
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            pending.end(
-                    AdminException.of(e).map(AdminException::status).orElse(500),
-                    String.valueOf(e.getMessage()));
-            throw e;
-        }
+        return request;
     }
 
     /** Audits a denied change, and returns the rejection. */

@@ -7,6 +7,7 @@ import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioCall.Change;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.protocol.core.IsoTime;
@@ -111,22 +112,26 @@ final class MinioAttachments {
         // Steps that restrict come first, so that a failure leaves no Allow without its Deny.
         steps.sort(
                 Comparator.comparing(step -> step.attaches() != policies.hasDeny(step.policy())));
-        for (Step step : steps) {
-            call.change(
-                    endpoint(holder.kind(), step.attaches()),
-                    new PolicyApi.Binding(holder.name(), step.policy()));
-        }
+        call.changeAll(
+                steps.stream()
+                        .<Change<?>>map(step ->
+                                new Change<>(
+                                        endpoint(holder.kind(), step.attaches()),
+                                        new PolicyApi.Binding(holder.name(), step.policy())))
+                        .toList());
         return MinioPolicies.namesOf(steps.stream().map(Step::policy).toList());
     }
 
-    /** Removes all attached and inline policies. */
-    static void clear(MinioCall call, Entity holder) throws IOException, InterruptedException {
+    /** Returns the changes that remove all attached and inline policies. */
+    static List<Change<?>> removals(MinioCall call, Entity holder)
+            throws IOException, InterruptedException {
         PolicyApi.Holder api = PolicyApi.of(holder.kind());
-        for (PolicyApi.HeldPolicy held : held(call, holder)) {
-            call.change(
-                    held.managed() ? api.detach() : api.delete(),
-                    new PolicyApi.Binding(holder.name(), held.policy()));
-        }
+        return held(call, holder).stream()
+                .<Change<?>>map(held ->
+                        new Change<>(
+                                held.managed() ? api.detach() : api.delete(),
+                                new PolicyApi.Binding(holder.name(), held.policy())))
+                .toList();
     }
 
     /** Returns the stored names of the attached policies. */

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class MinioCall implements AdminClient {
     static final Reply OK = Reply.empty(200);
 
+    /** A request that changes an identity. */
+    record Change<Q extends Record>(Endpoint<Q, ?> endpoint, Q request) {}
+
     final Caller caller;
     final AdminCluster cluster;
     final IdentityFollower identities;
@@ -55,6 +58,26 @@ final class MinioCall implements AdminClient {
     <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request)
             throws IOException, InterruptedException {
         var _ = call(endpoint, request);
+    }
+
+    /** Makes changes in order, or none of them if the caller is denied one. */
+    void changeAll(List<Change<?>> changes) throws IOException, InterruptedException {
+        for (Change<?> change : changes) {
+            require(change);
+        }
+        for (Change<?> change : changes) {
+            make(change);
+        }
+    }
+
+    /** Denies a caller who may not make a change. */
+    <Q extends Record> void require(Change<Q> change) {
+        var _ = service.authorize(caller, change.endpoint(), change::request);
+    }
+
+    private <Q extends Record> void make(Change<Q> change)
+            throws IOException, InterruptedException {
+        change(change.endpoint(), change.request());
     }
 
     /** Creates an identity. Returns false if it exists, as when two scripts run at once. */

@@ -3,9 +3,11 @@ package io.cyxcloud.admin.minio;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioCall.Change;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.s3.request.Reply;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** MinIO's groups. */
@@ -40,6 +42,7 @@ final class MinioGroups {
     private static void remove(MinioCall call, String name, List<String> members)
             throws IOException, InterruptedException {
         List<String> present = call.visible(require(call, name).members(), "iam:GetGroup");
+        List<Change<?>> changes = new ArrayList<>();
         if (members.isEmpty()) {
             if (!present.isEmpty()) {
                 throw new MinioException(
@@ -47,13 +50,13 @@ final class MinioGroups {
                         "XMinioAdminGroupNotEmpty",
                         "Remove the members of " + name + " first.");
             }
-            call.requireAny(UserApi.DELETE_GROUP);
-            MinioAttachments.clear(call, Entity.group(name));
-            call.change(UserApi.DELETE_GROUP, new UserApi.Name(name));
+            changes.addAll(MinioAttachments.removals(call, Entity.group(name)));
+            changes.add(new Change<>(UserApi.DELETE_GROUP, new UserApi.Name(name)));
         }
         for (String member : present.stream().filter(members::contains).toList()) {
-            call.change(UserApi.REMOVE_MEMBER, new UserApi.Membership(name, member));
+            changes.add(new Change<>(UserApi.REMOVE_MEMBER, new UserApi.Membership(name, member)));
         }
+        call.changeAll(changes);
     }
 
     static Reply setStatus(MinioCall call) throws IOException, InterruptedException {

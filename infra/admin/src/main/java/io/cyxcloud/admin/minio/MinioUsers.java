@@ -3,11 +3,10 @@ package io.cyxcloud.admin.minio;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminException;
-import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
+import io.cyxcloud.admin.minio.MinioCall.Change;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
-import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.auth.core.AccessKeys.StoredKey;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.request.Reply;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** MinIO's users. Each is a member of root's account, and has an access key with its name. */
 final class MinioUsers {
@@ -37,9 +37,14 @@ final class MinioUsers {
                     "the access key " + name + " is taken: choose another name");
         }
         // A denial must not leave a user without a key.
-        call.requireAny(call.forKeysOf(name, UserApi.EDIT_OWN_KEY, UserApi.CREATE_KEY));
+        var newKey = new UserApi.NewKey(name, name, secret, null, null, null);
+        if (key.isEmpty()) {
+            call.require(new Change<>(UserApi.CREATE_KEY, newKey));
+        } else {
+            call.require(edit(call, name, null));
+        }
         if (disabled) {
-            call.requireAny(UserApi.SET_STATUS);
+            call.require(new Change<>(UserApi.SET_STATUS, new UserApi.StatusChange(name, true)));
         }
         boolean isNew =
                 !call.isSelf(name)
@@ -47,10 +52,7 @@ final class MinioUsers {
         if (disabled) {
             setStatus(call, name, true);
         }
-        if (key.isPresent()
-                || !call.create(
-                        UserApi.CREATE_KEY,
-                        new UserApi.NewKey(name, name, secret, null, null, null))) {
+        if (key.isPresent() || !call.create(UserApi.CREATE_KEY, newKey)) {
             replaceSecret(call, name, secret);
         }
         String policies = MinioCall.text(body, "policy");
@@ -77,32 +79,32 @@ final class MinioUsers {
                         .find(name)
                         .filter(key -> key.secretKey().equals(secret))
                         .isPresent();
-        call.change(
+        call.changeAll(List.of(edit(call, name, isSame ? null : secret)));
+    }
+
+    private static Change<?> edit(MinioCall call, String name, @Nullable String secret) {
+        return new Change<>(
                 call.forKeysOf(name, UserApi.EDIT_OWN_KEY, UserApi.EDIT_KEY),
-                new UserApi.KeyEdit(name, isSame ? null : secret, null, null, null));
+                new UserApi.KeyEdit(name, secret, null, null, null));
     }
 
     /** Deletes the keys first, so that none outlives a Deny. */
     static Reply remove(MinioCall call) throws IOException, InterruptedException {
         call.requireAny(UserApi.DELETE);
+        List<Change<?>> changes = new ArrayList<>();
         for (UserApi.User user : withHolder(call, call.parameter("accessKey"))) {
-            call.caller.require(UserApi.DELETE.action(), user.arn());
-            // A denial must not leave a user without its key.
-            if (!groups(call, user).isEmpty()) {
-                call.requireAny(UserApi.REMOVE_MEMBER);
-            }
-            if (!MinioAttachments.attached(call, Entity.user(user.name())).isEmpty()) {
-                call.requireAny(PolicyApi.of(EntityKind.USER).detach());
-            }
             for (UserApi.Key key : call.visible(user.keys(), "iam:ListAccessKeys")) {
-                call.change(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey()));
+                changes.add(new Change<>(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey())));
             }
             for (String group : groups(call, user)) {
-                call.change(UserApi.REMOVE_MEMBER, new UserApi.Membership(group, user.name()));
+                changes.add(
+                        new Change<>(
+                                UserApi.REMOVE_MEMBER, new UserApi.Membership(group, user.name())));
             }
-            MinioAttachments.clear(call, Entity.user(user.name()));
-            call.change(UserApi.DELETE, new UserApi.Name(user.name()));
+            changes.addAll(MinioAttachments.removals(call, Entity.user(user.name())));
+            changes.add(new Change<>(UserApi.DELETE, new UserApi.Name(user.name())));
         }
+        call.changeAll(changes);
         return MinioCall.OK;
     }
 
