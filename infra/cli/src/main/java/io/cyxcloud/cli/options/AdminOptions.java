@@ -4,6 +4,7 @@ import io.cyxcloud.admin.AdminService;
 import io.cyxcloud.admin.HttpAdminClient;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.Endpoint;
+import io.cyxcloud.machine.disk.ServerInfo;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class AdminOptions {
 
     /** Opens a client of a running console, also for a local cluster. The caller must close it. */
     public AdminClient openConsole() throws InterruptedException {
-        return connect(aws.consoleConnection(cluster));
+        return connect(aws.connection(cluster, ServerInfo::localConsole));
     }
 
     private static AdminClient connect(S3Connection connection) throws InterruptedException {
@@ -72,7 +73,7 @@ public final class AdminOptions {
 
     /** Returns the selected endpoint, or else the local server's with its root key. */
     public S3Connection gateway() {
-        return aws.connection(cluster);
+        return aws.connection(cluster, ServerInfo::endpoint);
     }
 
     /** Returns the options for a local cluster. */

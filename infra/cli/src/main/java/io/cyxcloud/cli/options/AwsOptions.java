@@ -73,24 +73,13 @@ final class AwsOptions {
         return new AwsSettings(given(), environment).connection(gateway, root);
     }
 
-    /** Returns the selected endpoint, or else the local cluster's with its root key. */
-    S3Connection connection(BrokerOptions cluster) {
-        return remote(cluster, System.getenv())
-                .orElseGet(() -> rootOf(cluster, ServerInfo::endpoint));
-    }
-
     /**
-     * Like {@link #connection}, but with a local cluster's console, which may have another host.
+     * Returns the selected endpoint, or else the local cluster's with its root key.
+     *
+     * @param url selects one of the local server's addresses
      */
-    S3Connection consoleConnection(BrokerOptions cluster) {
-        return remote(cluster, System.getenv())
-                .orElseGet(() -> rootOf(cluster, ServerInfo::localConsole));
-    }
-
-    /** Like {@link #connection}, but with the address at which others reach a local cluster. */
-    S3Connection publicConnection(BrokerOptions cluster) {
-        return remote(cluster, System.getenv())
-                .orElseGet(() -> rootOf(cluster, ServerInfo::publicEndpoint));
+    S3Connection connection(BrokerOptions cluster, Function<ServerInfo, String> url) {
+        return remote(cluster, System.getenv()).orElseGet(() -> rootOf(cluster, url));
     }
 
     private S3Connection rootOf(BrokerOptions cluster, Function<ServerInfo, String> url) {
@@ -100,6 +89,7 @@ final class AwsOptions {
                                 new OperatorException(
                                         "no local server is running or selected. Start 'cyxcloud server', or select"
                                                 + " an endpoint with --endpoint or AWS_ENDPOINT_URL"));
+        server.run().guard();
         S3Connection root =
                 local(URI.create(url.apply(server.info())), keyIn(server.run().credentials()));
         return server.endpointCertificate().map(root::pinning).orElse(root);

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.options;
 
+import io.cyxcloud.machine.disk.ServerInfo;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.server.roles.EmbeddedGateway;
@@ -34,7 +35,7 @@ public final class EndpointOptions {
 
     /** Opens the selected endpoint. The caller must close it. */
     public S3Endpoint open() {
-        return direct ? direct() : open(aws.connection(cluster));
+        return direct ? direct() : open(aws.connection(cluster, ServerInfo::endpoint));
     }
 
     /** Returns the settings for links to the selected endpoint, without connecting to it. */
@@ -42,7 +43,7 @@ public final class EndpointOptions {
         if (direct) {
             throw new OperatorException("this command needs a gateway's address: omit --direct");
         }
-        return aws.publicConnection(cluster);
+        return aws.connection(cluster, ServerInfo::publicEndpoint);
     }
 
     /**

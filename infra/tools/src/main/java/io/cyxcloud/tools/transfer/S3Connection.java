@@ -2,13 +2,11 @@ package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.jobs.s3client.http.GatewayTrust;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
+import io.cyxcloud.machine.peer.OwnAddress;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -95,10 +93,8 @@ public record S3Connection(
 
     private static boolean isOwnAddress(String host) {
         try {
-            InetAddress address = InetAddress.ofLiteral(host);
-            return address.isLoopbackAddress()
-                    || NetworkInterface.getByInetAddress(address) != null;
-        } catch (IllegalArgumentException | SocketException e) {
+            return OwnAddress.isOwn(host);
+        } catch (OperatorException e) {
             return false; // a host name
         }
     }
