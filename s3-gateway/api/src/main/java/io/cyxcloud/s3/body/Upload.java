@@ -232,7 +232,7 @@ public final class Upload implements BodySource {
     /** Reads the whole payload. Fails with EntityTooLarge if it exceeds {@code bytesMax}. */
     public byte[] readAll(int bytesMax) throws IOException {
         if (lengthBytes > bytesMax) {
-            throw tooLarge(lengthBytes, bytesMax);
+            throw documentTooLarge(lengthBytes, bytesMax);
         }
         boolean known = lengthBytes != RequestBody.UNKNOWN_LENGTH;
         ByteBuffer all = ByteBuffer.allocate(known ? (int) lengthBytes : bytesMax + 1);
@@ -240,9 +240,18 @@ public final class Upload implements BodySource {
             // read until the buffer is full or the body ends
         }
         if (all.position() > bytesMax) {
-            throw tooLarge(all.position(), bytesMax);
+            throw documentTooLarge(all.position(), bytesMax);
         }
         return Arrays.copyOf(all.array(), all.position());
+    }
+
+    private static S3Exception documentTooLarge(long sizeBytes, int bytesMax) {
+        return S3Error.ENTITY_TOO_LARGE
+                .failure(
+                        "The request's document exceeds %d bytes. Send fewer entries in each request."
+                                .formatted(bytesMax))
+                .with("ProposedSize", sizeBytes)
+                .with("MaxSizeAllowed", bytesMax);
     }
 
     /**

@@ -64,7 +64,7 @@ public final class DeleteObjects implements OperationHandler {
             throw S3Error.INVALID_REQUEST.failure(
                     "Missing required header for this request: Content-MD5");
         }
-        XmlElement request = XmlElement.parse(document(call, upload), "Delete");
+        XmlElement request = XmlElement.parse(call.read(upload, DOCUMENT_BYTES_MAX), "Delete");
         List<XmlElement> objects = request.all("Object");
         if (objects.isEmpty() || objects.size() > KEYS_MAX) {
             throw S3Error.MALFORMED_XML.failure();
@@ -77,18 +77,6 @@ public final class DeleteObjects implements OperationHandler {
         }
         boolean quiet = Boolean.parseBoolean(String.valueOf(request.childText("Quiet")).strip());
         return Reply.xml(result(deleteAll(call, bucket, objects), quiet));
-    }
-
-    private static byte[] document(S3Call call, Upload upload) throws IOException {
-        try {
-            return call.read(upload, DOCUMENT_BYTES_MAX);
-        } catch (S3Exception e) {
-            throw e.error() == S3Error.ENTITY_TOO_LARGE
-                    ? e.error()
-                            .failure(
-                                    "The list of keys exceeds 2 MiB of XML. Send fewer keys in each request.")
-                    : e;
-        }
     }
 
     private static List<Outcome> deleteAll(S3Call call, BucketId bucket, List<XmlElement> objects) {
