@@ -7,6 +7,7 @@ import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.notification.AllTargets;
 import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.notification.ManagedTargets;
 import io.cyxcloud.s3.notification.NotificationSink;
@@ -14,21 +15,24 @@ import io.cyxcloud.s3.notification.TargetAddress;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 
 /** Implements the endpoints for notification targets. Thread-safe. */
 public final class NotificationRoutes {
     private final AdminCluster cluster;
-    private final ManagedTargets managed;
-    private final Map<String, TargetAddress> configured;
+    private final AllTargets targets;
 
     private NotificationRoutes(AdminCluster cluster) throws IOException, InterruptedException {
         this.cluster = cluster;
-        this.managed = new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets());
-        this.configured = ConfiguredTargets.of(cluster.config());
+        this.targets = targets(cluster);
+    }
+
+    /** Returns the targets as this process sees them. Blocking. */
+    public static AllTargets targets(AdminCluster cluster)
+            throws IOException, InterruptedException {
+        return new AllTargets(
+                new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets()),
+                ConfiguredTargets.of(cluster.config()));
     }
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
@@ -47,39 +51,34 @@ public final class NotificationRoutes {
 
     private NotificationApi.Targets list(Caller caller) {
         boolean mayChange = caller.isAllowed(NotificationApi.SET, "*");
-        Map<String, String> all = new TreeMap<>(managed.list());
-        configured.forEach((name, address) -> all.put(name, address.toString()));
         return new NotificationApi.Targets(
-                all.keySet().stream()
-                        .map(name ->
+                targets.list().entrySet().stream()
+                        .map(one ->
                                 new NotificationApi.Target(
-                                        name,
-                                        "arn:aws:sqs:::" + name,
-                                        mayChange ? all.get(name) : null,
-                                        configured.containsKey(name)))
+                                        one.getKey(),
+                                        "arn:aws:sqs:::" + one.getKey(),
+                                        mayChange ? one.getValue().destination() : null,
+                                        !one.getValue().isStored()))
                         .toList());
     }
 
     private NotificationApi.TargetChange put(NotificationApi.PutTarget target) {
-        requireNotConfigured(target.name());
+        requireNotReadOnly(target.name());
         String token = Objects.toString(target.authToken(), "");
         return new NotificationApi.TargetChange(
-                managed.put(target.name(), target.address(), token, target.dryRun()));
+                targets.stored().put(target.name(), target.address(), token, target.dryRun()));
     }
 
     private None delete(String name) {
-        if (!managed.remove(name)) {
-            requireNotConfigured(name);
+        if (!targets.stored().remove(name)) {
+            requireNotReadOnly(name);
             throw notFound(name);
         }
         return None.VALUE;
     }
 
     private None test(String name) throws IOException, InterruptedException {
-        TargetAddress address =
-                Optional.ofNullable(configured.get(name))
-                        .or(() -> managed.find(name))
-                        .orElseThrow(() -> notFound(name));
+        TargetAddress address = targets.find(name).orElseThrow(() -> notFound(name));
         KafkaAccess kafka = cluster.context().kafka();
         try (NotificationSink sink = NotificationSink.open(address, kafka)) {
             sink.deliver("", NotificationFormatter.testMessage(System.currentTimeMillis()));
@@ -92,8 +91,8 @@ public final class NotificationRoutes {
         }
     }
 
-    private void requireNotConfigured(String name) {
-        if (configured.containsKey(name)) {
+    private void requireNotReadOnly(String name) {
+        if (targets.configured().containsKey(name) && targets.stored().find(name).isEmpty()) {
             throw AdminException.conflict(
                     "the server's settings or environment define the target "
                             + name

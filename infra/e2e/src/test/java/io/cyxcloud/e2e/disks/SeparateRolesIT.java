@@ -88,9 +88,10 @@ class SeparateRolesIT {
     }
 
     private static AutoCloseable startReader(SeparateRoles cluster) throws Exception {
-        var settings = List.of("notifications.targets=a=kafka:a");
-        return RoleKind.NOTIFICATIONS.start(
-                cluster.configuration(PeerRole.NOTIFICATIONS).flags(settings).load(), _ -> {});
+        // It keeps retrying the database.
+        var settings = List.of("projection.jdbcUrl=jdbc:postgresql://127.0.0.1:9/absent");
+        return RoleKind.PROJECTION.start(
+                cluster.configuration(PeerRole.PROJECTION).flags(settings).load(), _ -> {});
     }
 
     private static void assertUpgradeCountsReaders(SeparateRoles cluster) throws Exception {
@@ -99,7 +100,7 @@ class SeparateRolesIT {
                     .atMost(TestServer.WAIT_MAX)
                     .untilAsserted(() ->
                             assertThat(Commands.output("upgrade", cluster.option()))
-                                    .containsPattern("notifications \\S+: release"));
+                                    .containsPattern("projection \\S+: release"));
         }
     }
 

@@ -38,7 +38,7 @@ final class LogPermissionsPage {
                                 + " their end offsets. The last three rows stand for the metadata"
                                 + " changelogs, the repair changelog, and the topics of"
                                 + " [notification targets](../operations/notifications.md), which"
-                                + " role `notifications` also creates.")
+                                + " role `worker` also creates.")
                 .table(
                         header,
                         Stream.concat(Topics.ALL.stream().map(Topic::baseName), EXAMPLES.stream())

@@ -47,7 +47,6 @@ public final class LogPermissions {
                     PeerRole.WORKER,
                     PeerRole.REPAIR,
                     PeerRole.PROJECTION,
-                    PeerRole.NOTIFICATIONS,
                     PeerRole.ANALYST,
                     PeerRole.CONSOLE,
                     PeerRole.METADATA,
@@ -92,7 +91,9 @@ public final class LogPermissions {
                             .any(CLUSTER, IDEMPOTENT_WRITE, DESCRIBE);
             // A rewrap changes secrets, and writes backup files again. Packing checks free space.
             case WORKER ->
-                    deliverer()
+                    client().read(Topics.NOTIFICATIONS)
+                            .add(TOPIC, Scope.EXTERNAL, "", CREATE, WRITE)
+                            .add(GROUP, Scope.PREFIX, "cyx-notifications.", READ)
                             .read(Topics.CLUSTER_MAP, Topics.LOG_INTEGRITY, Topics.IDENTITY_EVENTS)
                             .read(Topics.HEARTBEATS, Topics.ROLE_REPORTS)
                             .write(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS)
@@ -117,10 +118,6 @@ public final class LogPermissions {
                 ProjectedTopics.ALL.forEach(projected -> grants.read(projected.topic()));
                 yield grants.add(GROUP, Scope.EXACT, "cyx-readers", READ);
             }
-            case NOTIFICATIONS ->
-                    deliverer()
-                            .add(GROUP, Scope.EXACT, "cyx-readers", READ)
-                            .any(CLUSTER, IDEMPOTENT_WRITE);
             // Object commands and changelogs hold inline data, and identity topics hold secrets.
             case ANALYST ->
                     client().read(Topics.BUCKET_EVENTS, Topics.OBJECT_EVENTS)
@@ -146,13 +143,6 @@ public final class LogPermissions {
     /** Every process waits for the topics at startup, and looks up schemas that it lacks. */
     private static Grants client() {
         return new Grants().add(TOPIC, Scope.PREFIX, "cyx.", DESCRIBE).read(Topics.SCHEMAS);
-    }
-
-    /** Workers deliver to the managed notification targets, and the role to the configured ones. */
-    private static Grants deliverer() {
-        return client().read(Topics.NOTIFICATIONS)
-                .add(TOPIC, Scope.EXTERNAL, "", CREATE, WRITE)
-                .add(GROUP, Scope.PREFIX, "cyx-notifications.", READ);
     }
 
     private static Grants owner() {

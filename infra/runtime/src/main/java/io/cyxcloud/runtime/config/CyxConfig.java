@@ -450,10 +450,7 @@ public record CyxConfig(
             @Doc("how long gateway requests are retained in the tables") @Default("3d")
                     Duration accessLogRetention) {}
 
-    /**
-     * Targets of bucket notifications. Gateways and {@code cyxcloud role notifications} must use
-     * the same targets.
-     */
+    /** Targets of bucket notifications. Gateways, workers and consoles need the same targets. */
     public record Notifications(
             @Doc(
                             "targets as name=address, where address is http://HOST/PATH,"
@@ -538,8 +535,8 @@ public record CyxConfig(
             @Doc("address to listen on") @Default("127.0.0.1") String host,
             @Doc(
                             "port to listen on; 0: 9600 for server, 9601 metadata, 9602 disk, 9603"
-                                    + " repair, 9604 gateway, 9605 console, 9606 projection, 9607"
-                                    + " notifications, 9608 relay, 9609 worker, or a free port if"
+                                    + " repair, 9604 gateway, 9605 console, 9606 projection,"
+                                    + " 9608 relay, 9609 worker, or a free port if"
                                     + " that one is in use")
                     @Default("0")
                     @Range(min = 0, max = 65_535)

@@ -114,7 +114,12 @@ public final class HealthChecks {
         warnings.add(fault);
     }
 
-    /** Returns the faults that were passed to {@link #warn}, sorted. */
+    /** Records or withdraws such a fault. */
+    public void setWarning(String fault, boolean isPresent) {
+        var _ = isPresent ? warnings.add(fault) : warnings.remove(fault);
+    }
+
+    /** Returns the recorded faults, sorted. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }

@@ -41,8 +41,7 @@ class LogPermissionsTest {
 
     @Test
     void observersWriteToNoTopicOfTheLog() {
-        for (PeerRole role :
-                List.of(PeerRole.ANALYST, PeerRole.PROJECTION, PeerRole.NOTIFICATIONS)) {
+        for (PeerRole role : List.of(PeerRole.ANALYST, PeerRole.PROJECTION)) {
 
             assertThat(topics(role, AclOperation.WRITE)).as("%s", role).isEmpty();
         }

@@ -39,7 +39,6 @@ final class MachinePlan {
     private final SharedFiles files;
     private final Duration waitMax;
     private final RosterStore roster;
-    private final boolean hasTargets;
 
     /**
      * Creates a plan.
@@ -61,7 +60,7 @@ final class MachinePlan {
         var _ =
                 MinioWebhooks.read(
                         System.getenv(), LoggerFactory.getLogger(MachinePlan.class)::warn);
-        this.hasTargets = !ConfiguredTargets.of(given).isEmpty();
+        var _ = ConfiguredTargets.of(given); // rejects invalid targets before any role starts
         this.base =
                 settings.copy()
                         .set("net.listenAddress", listenHost, ORIGIN)
@@ -104,9 +103,6 @@ final class MachinePlan {
         List<RoleKind> kinds = new ArrayList<>(List.of(RoleKind.CONSOLE, RoleKind.WORKER));
         if (!given.projection().jdbcUrl().isEmpty()) {
             kinds.add(RoleKind.PROJECTION);
-        }
-        if (hasTargets) {
-            kinds.add(RoleKind.NOTIFICATIONS);
         }
         return kinds;
     }

@@ -27,8 +27,7 @@ public enum RoleKind {
     GATEWAY,
     WORKER,
     CONSOLE,
-    PROJECTION,
-    NOTIFICATIONS;
+    PROJECTION;
 
     /** Returns the default port for metrics and health checks. */
     private int metricsPort() {
@@ -40,7 +39,6 @@ public enum RoleKind {
             case GATEWAY -> 9_604;
             case CONSOLE -> 9_605;
             case PROJECTION -> 9_606;
-            case NOTIFICATIONS -> 9_607;
             case RELAY -> 9_608;
             case WORKER -> 9_609;
         };
@@ -101,7 +99,7 @@ public enum RoleKind {
                                     monitor,
                                     startup));
             parts.add(RulesWatch.guard(context.kafka(), context::roleFailed));
-            if (this == PROJECTION || this == NOTIFICATIONS) {
+            if (this == PROJECTION) {
                 parts.add(Readers.join(context.kafka(), command()));
             }
             parts.add(start(config, context));
@@ -139,7 +137,6 @@ public enum RoleKind {
             case WORKER -> WorkerRole.start(config, context);
             case CONSOLE -> ConsoleRole.start(config, context);
             case PROJECTION -> ProjectionRole.start(config, context);
-            case NOTIFICATIONS -> NotificationsRole.start(config, context);
         };
     }
 }

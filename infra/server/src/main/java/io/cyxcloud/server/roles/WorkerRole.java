@@ -42,7 +42,10 @@ import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** Starts a worker, which runs jobs and releases the data of deleted snapshots. */
+/**
+ * Starts a worker, which runs jobs, delivers notifications and releases the data of deleted
+ * snapshots.
+ */
 final class WorkerRole {
     /** A migration has 16 transfers in flight. */
     private static final int MIGRATIONS_MAX = 1;
@@ -87,7 +90,7 @@ final class WorkerRole {
                                     System::nanoTime));
             parts.add(new PollLoop("jobs", engine::poll));
             parts.add(new PollLoop("job metrics", meters::refresh));
-            NotificationsRole.startManaged(cluster, parts);
+            NotificationDelivery.start(cluster, parts);
             parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata.pinned()), meters)));
             parts.add(
                     context.healthChecks()

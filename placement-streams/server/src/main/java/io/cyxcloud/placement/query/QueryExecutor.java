@@ -3,12 +3,8 @@ package io.cyxcloud.placement.query;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.query.MetadataQuery;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindBucket;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindHeldShards;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindObject;
-import io.cyxcloud.placement.api.query.MetadataQuery.FindObjectAsOf;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindOwners;
 import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.InvalidQueryResponse;
@@ -126,13 +122,6 @@ final class QueryExecutor {
 
     /** A disk cannot read the object and identity topics, so it must not read their rows either. */
     private static boolean isPermitted(QueryPeer peer, MetadataQuery query) {
-        if (peer.role().equals("notifications")) { // It reads the metadata of single objects.
-            return query instanceof FindOwners
-                    || query instanceof FindLayout
-                    || query instanceof FindBucket
-                    || query instanceof FindObject
-                    || query instanceof FindObjectAsOf;
-        }
         return !peer.role().equals("disk")
                 || query instanceof FindOwners
                 || (query instanceof FindHeldShards held

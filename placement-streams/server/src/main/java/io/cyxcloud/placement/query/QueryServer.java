@@ -44,15 +44,7 @@ public final class QueryServer implements AutoCloseable {
 
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
     private static final Set<String> ROLES =
-            Set.of(
-                    "gateway",
-                    "repair",
-                    "disk",
-                    "operator",
-                    "metadata",
-                    "console",
-                    "worker",
-                    "notifications");
+            Set.of("gateway", "repair", "disk", "operator", "metadata", "console", "worker");
     private static final Logger LOG = LoggerFactory.getLogger(QueryServer.class);
 
     private final Vertx vertx;

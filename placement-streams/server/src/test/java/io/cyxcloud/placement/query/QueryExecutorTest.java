@@ -124,16 +124,6 @@ class QueryExecutorTest {
     }
 
     @Test
-    void theNotificationsRoleMayFindABucketButNoUsers() {
-        QueryPeer peer = new QueryPeer("notifications", "n1");
-        var bucket = submit(peer, new FindBucket("b"), LONG);
-        completeWait(waits.remove());
-        assertThat(bucket.join()).isEqualTo(new BucketResponse(null));
-        assertThat(submit(peer, new FindUsers(), LONG).join())
-                .isInstanceOf(InvalidQueryResponse.class);
-    }
-
-    @Test
     void respondsWhenWaitCompletes() {
         CompletableFuture<MetadataResponse> first = submit(new FindBucket("a"), LONG);
         CompletableFuture<MetadataResponse> second = submit(new FindBucket("b"), LONG);

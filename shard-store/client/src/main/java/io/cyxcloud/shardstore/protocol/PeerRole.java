@@ -15,17 +15,16 @@ public enum PeerRole {
     /** Serves the admin API, and therefore has an operator's permissions. */
     CONSOLE,
     PROJECTION,
-    NOTIFICATIONS,
     /** A person or tool that reads events from the log. */
     ANALYST,
-    /** Runs jobs. */
+    /** Runs jobs and delivers notifications. */
     WORKER;
 
     /** Returns whether the role may store shards. */
     public boolean mayPut() {
         return switch (this) {
             case DISK, GATEWAY, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
-            case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case RELAY, BROKER, PROJECTION, ANALYST -> false;
         };
     }
 
@@ -33,7 +32,7 @@ public enum PeerRole {
     public boolean mayGet() {
         return switch (this) {
             case DISK, GATEWAY, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
-            case RELAY, BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case RELAY, BROKER, PROJECTION, ANALYST -> false;
         };
     }
 
@@ -42,7 +41,7 @@ public enum PeerRole {
         return switch (this) {
             case METADATA, REPAIR, OPERATOR, CONSOLE -> true;
             case DISK, GATEWAY, RELAY, WORKER -> false;
-            case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case BROKER, PROJECTION, ANALYST -> false;
         };
     }
 
@@ -52,7 +51,7 @@ public enum PeerRole {
             // A worker rewrites backup files, whose shards only a listing finds after a recovery.
             case DISK, METADATA, REPAIR, OPERATOR, CONSOLE, WORKER -> true;
             case GATEWAY, RELAY -> false;
-            case BROKER, PROJECTION, NOTIFICATIONS, ANALYST -> false;
+            case BROKER, PROJECTION, ANALYST -> false;
         };
     }
 

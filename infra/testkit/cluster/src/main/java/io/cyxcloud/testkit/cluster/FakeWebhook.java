@@ -15,7 +15,7 @@ public final class FakeWebhook implements AutoCloseable {
     private final List<String> bodies = new CopyOnWriteArrayList<>();
     private volatile int status = 200;
 
-    FakeWebhook() throws IOException {
+    public FakeWebhook() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext(
@@ -34,7 +34,7 @@ public final class FakeWebhook implements AutoCloseable {
         server.start();
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     }
 
