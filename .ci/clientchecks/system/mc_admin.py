@@ -128,6 +128,31 @@ def root_has_service_accounts(root):
     root("admin accesskey rm a of-root")
 
 
+def a_denied_command_changes_nothing(root, ann):
+    """Each command is denied a step that is not its first."""
+
+    def state():
+        return root("admin user info a eve"), root("admin group ls a")
+
+    def denied(line, action, resource):
+        deny = {"Effect": "Deny", "Action": action, "Resource": f"arn:aws:iam::*:{resource}"}
+        with tempfile.NamedTemporaryFile("w") as file:
+            json.dump({"Version": "2012-10-17", "Statement": [deny]}, file)
+            file.flush()
+            root.cyxcloud("user", "policy", "attach", "ann", "deny", "--inline", file.name)
+        before = state()
+        ann.fails(line, "AccessDenied")
+        require_equal(state(), before)
+
+    denied("admin user rm a eve", "iam:RemoveUserFromGroup", "group/mc-eve")
+    denied("admin group add a mc-new eve", "iam:AddUserToGroup", "group/mc-new")
+    root("admin user disable a eve")
+    denied("admin user add a eve other-secret", "iam:UpdateUser", "user/eve")
+    root("admin user enable a eve")
+    require(root.as_key("eve").reads(), "a denied command deleted or replaced the user's key")
+    root.cyxcloud("user", "policy", "detach", "ann", "deny", "--inline")
+
+
 def a_deny_binds_an_administrator(root):
     deny = {"Effect": "Deny", "Action": ["admin:CreateUser"]}
     root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]}, deny)
@@ -148,14 +173,7 @@ def a_deny_binds_an_administrator(root):
         ann.fails("admin user rm a eve", "AccessDenied")
         require(root.as_key("eve").reads(), "a denied removal deleted the user's key")
     root("admin policy create a mc-admin FILE", {"Effect": "Allow", "Action": ["admin:*"]})
-    on_one_group = {"Effect": "Deny", "Action": "iam:RemoveUserFromGroup", "Resource": "arn:aws:iam::*:group/mc-eve"}
-    with tempfile.NamedTemporaryFile("w") as file:
-        json.dump({"Version": "2012-10-17", "Statement": [on_one_group]}, file)
-        file.flush()
-        root.cyxcloud("user", "policy", "attach", "ann", "one-group", "--inline", file.name)
-    ann.fails("admin user rm a eve", "AccessDenied")
-    require(root.as_key("eve").reads(), "a denial on one group deleted the user's key")
-    root.cyxcloud("user", "policy", "detach", "ann", "one-group", "--inline")
+    a_denied_command_changes_nothing(root, ann)
     root("admin user rm a eve")
     root("admin group rm a mc-eve")
     ann("admin policy detach a mc-admin --user ann")

@@ -128,6 +128,7 @@ public final class MinioAdmin implements MinioApi {
         }
         try {
             Reply reply = handler.handle(call);
+            call.commit();
             // A repeated request changes nothing, but the first one may not be in effect yet.
             RequestHead head = call.caller.head();
             if (!head.method().equals("GET") && !head.path().endsWith("quota")) {

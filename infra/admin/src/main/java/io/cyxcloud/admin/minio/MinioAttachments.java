@@ -7,7 +7,6 @@ import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.PolicyApi;
 import io.cyxcloud.admin.identity.UserApi;
-import io.cyxcloud.admin.minio.MinioCall.Change;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.s3.protocol.core.IsoTime;
@@ -41,10 +40,11 @@ final class MinioAttachments {
             throw AdminException.invalid("give at least one policy, and either a user or a group");
         }
         Entity holder = user.isEmpty() ? Entity.group(group) : Entity.user(user);
+        List<String> held = requireAttached(call, holder);
         List<String> changed =
                 attaches
-                        ? apply(call, holder, names, List.of())
-                        : apply(call, holder, List.of(), names);
+                        ? apply(call, holder, held, names, List.of())
+                        : apply(call, holder, held, List.of(), names);
         if (changed.isEmpty()) {
             MinioAdmin.awaitEffect(call.identities::awaitCurrent);
             throw new MinioException(
@@ -62,35 +62,35 @@ final class MinioAttachments {
         String name = call.parameter("userOrGroup");
         Entity holder =
                 call.parameter("isGroup").equals("true") ? Entity.group(name) : Entity.user(name);
-        replace(call, holder, String.join(",", call.parameters("policyName")));
+        call.requireAny(endpoint(holder.kind(), true));
+        String list = String.join(",", call.parameters("policyName"));
+        replace(call, holder, requireAttached(call, holder), list);
         return MinioCall.OK;
     }
 
-    /** Leaves exactly the policies in a comma-separated list attached. */
-    static void replace(MinioCall call, Entity holder, String list)
+    /** Replaces the held policies with those in a comma-separated list. */
+    static void replace(MinioCall call, Entity holder, List<String> held, String list)
             throws IOException, InterruptedException {
-        call.requireAny(endpoint(holder.kind(), true));
         List<String> names =
                 Stream.of(list.split(",", -1))
                         .map(String::strip)
                         .filter(name -> !name.isEmpty())
                         .toList();
-        var _ = apply(call, holder, names, null);
+        var _ = apply(call, holder, held, names, null);
     }
 
     /**
-     * Returns the policies that it attached or detached.
+     * Returns the policies that it attaches or detaches.
      *
      * @param removed null for all that are not added
      */
     private static List<String> apply(
-            MinioCall call, Entity holder, List<String> added, @Nullable List<String> removed)
+            MinioCall call,
+            Entity holder,
+            List<String> held,
+            List<String> added,
+            @Nullable List<String> removed)
             throws IOException, InterruptedException {
-        var _ =
-                holder.kind() == EntityKind.USER
-                        ? MinioUsers.require(call, holder.name())
-                        : MinioGroups.require(call, holder.name());
-        List<String> held = attached(call, holder);
         var policies = new MinioPolicies(call);
         if (removed != null) {
             removed.stream().filter(name -> !held.contains(name)).forEach(policies::requireExists);
@@ -112,26 +112,22 @@ final class MinioAttachments {
         // Steps that restrict come first, so that a failure leaves no Allow without its Deny.
         steps.sort(
                 Comparator.comparing(step -> step.attaches() != policies.hasDeny(step.policy())));
-        call.changeAll(
-                steps.stream()
-                        .<Change<?>>map(step ->
-                                new Change<>(
-                                        endpoint(holder.kind(), step.attaches()),
-                                        new PolicyApi.Binding(holder.name(), step.policy())))
-                        .toList());
+        for (Step step : steps) {
+            call.change(
+                    endpoint(holder.kind(), step.attaches()),
+                    new PolicyApi.Binding(holder.name(), step.policy()));
+        }
         return MinioPolicies.namesOf(steps.stream().map(Step::policy).toList());
     }
 
-    /** Returns the changes that remove all attached and inline policies. */
-    static List<Change<?>> removals(MinioCall call, Entity holder)
-            throws IOException, InterruptedException {
+    /** Removes all attached and inline policies. */
+    static void clear(MinioCall call, Entity holder) throws IOException, InterruptedException {
         PolicyApi.Holder api = PolicyApi.of(holder.kind());
-        return held(call, holder).stream()
-                .<Change<?>>map(held ->
-                        new Change<>(
-                                held.managed() ? api.detach() : api.delete(),
-                                new PolicyApi.Binding(holder.name(), held.policy())))
-                .toList();
+        for (PolicyApi.HeldPolicy held : held(call, holder)) {
+            call.change(
+                    held.managed() ? api.detach() : api.delete(),
+                    new PolicyApi.Binding(holder.name(), held.policy()));
+        }
     }
 
     /** Returns the stored names of the attached policies. */
@@ -141,6 +137,16 @@ final class MinioAttachments {
                 .filter(PolicyApi.HeldPolicy::managed)
                 .map(PolicyApi.HeldPolicy::policy)
                 .toList();
+    }
+
+    /** Like {@link #attached}, but with MinIO's error if the holder does not exist. */
+    private static List<String> requireAttached(MinioCall call, Entity holder)
+            throws IOException, InterruptedException {
+        var _ =
+                holder.kind() == EntityKind.USER
+                        ? MinioUsers.require(call, holder.name())
+                        : MinioGroups.require(call, holder.name());
+        return attached(call, holder);
     }
 
     private static List<PolicyApi.HeldPolicy> held(MinioCall call, Entity holder)

@@ -18,24 +18,33 @@ import io.cyxcloud.s3.protocol.core.Query;
 import io.cyxcloud.s3.request.Reply;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One authenticated request, and the admin API as its sender may use it. Used by one thread. */
+/**
+ * One authenticated request, and the admin API as its sender may use it. Changes of identities are
+ * authorized at once, but wait for {@link #commit}, so a denied request changes nothing. Used by
+ * one thread.
+ */
 final class MinioCall implements AdminClient {
     static final Reply OK = Reply.empty(200);
 
-    /** A request that changes an identity. */
-    record Change<Q extends Record>(Endpoint<Q, ?> endpoint, Q request) {}
+    /** A part of the request that is carried out later. */
+    interface Step {
+        void run() throws IOException, InterruptedException;
+    }
 
     final Caller caller;
     final AdminCluster cluster;
     final IdentityFollower identities;
     private final AdminService service;
     private final byte[] body;
+    private final Queue<Step> steps = new ArrayDeque<>();
     private @Nullable PayloadCipher cipher;
 
     MinioCall(Caller caller, AdminCluster cluster, IdentityFollower identities, byte[] body)
@@ -54,50 +63,49 @@ final class MinioCall implements AdminClient {
         return service.call(caller, endpoint, () -> request);
     }
 
-    /** Changes an identity. */
-    <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request)
-            throws IOException, InterruptedException {
-        var _ = call(endpoint, request);
+    /** Plans a change of an identity. */
+    <Q extends Record> void change(Endpoint<Q, ?> endpoint, Q request) {
+        plan(endpoint, request, () -> call(endpoint, request));
     }
 
-    /** Makes changes in order, or none of them if the caller is denied one. */
-    void changeAll(List<Change<?>> changes) throws IOException, InterruptedException {
-        for (Change<?> change : changes) {
-            require(change);
-        }
-        for (Change<?> change : changes) {
-            make(change);
-        }
+    /** Plans the creation of an identity, unless it exists. */
+    <Q extends Record> void create(Endpoint<Q, ?> endpoint, Q request) {
+        create(endpoint, request, () -> {});
     }
 
-    /** Denies a caller who may not make a change. */
-    <Q extends Record> void require(Change<Q> change) {
-        var _ = service.authorize(caller, change.endpoint(), change::request);
+    /** Plans a creation, and a step for when the identity exists, as if two scripts run at once. */
+    <Q extends Record> void create(Endpoint<Q, ?> endpoint, Q request, Step ifExists) {
+        plan(
+                endpoint,
+                request,
+                () -> {
+                    try {
+                        var _ = call(endpoint, request);
+                    } catch (AdminException e) {
+                        if (!e.isDuplicate()) {
+                            throw e;
+                        }
+                        ifExists.run();
+                    }
+                });
     }
 
-    private <Q extends Record> void make(Change<Q> change)
-            throws IOException, InterruptedException {
-        change(change.endpoint(), change.request());
+    private <Q extends Record> void plan(Endpoint<Q, ?> endpoint, Q request, Step step) {
+        var _ = service.authorize(caller, endpoint, () -> request);
+        steps.add(step);
     }
 
-    /** Creates an identity. Returns false if it exists, as when two scripts run at once. */
-    <Q extends Record> boolean create(Endpoint<Q, ?> endpoint, Q request)
-            throws IOException, InterruptedException {
-        try {
-            change(endpoint, request);
-            return true;
-        } catch (AdminException e) {
-            if (e.isDuplicate()) {
-                return false;
-            }
-            throw e;
+    /** Makes the planned changes in order, and then any that those have planned. */
+    void commit() throws IOException, InterruptedException {
+        while (!steps.isEmpty()) {
+            steps.remove().run();
         }
     }
 
     @Override
     public void close() {}
 
-    /** Denies a caller who can use none of the endpoints, before any costly or partial work. */
+    /** Denies a caller who can use none of the endpoints, before any costly work. */
     void requireAny(Endpoint<?, ?>... endpoints) {
         if (Stream.of(endpoints).noneMatch(one -> AdminService.offers(caller, one))) {
             throw service.deny(caller, endpoints[0], "*");

@@ -3,11 +3,9 @@ package io.cyxcloud.admin.minio;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.identity.UserApi;
-import io.cyxcloud.admin.minio.MinioCall.Change;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.s3.request.Reply;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** MinIO's groups. */
@@ -29,7 +27,7 @@ final class MinioGroups {
             remove(call, name, members);
             return MinioCall.OK;
         }
-        var _ = call.create(UserApi.CREATE_GROUP, new UserApi.Name(name));
+        call.create(UserApi.CREATE_GROUP, new UserApi.Name(name));
         if (disabled) {
             call.change(UserApi.SET_GROUP_STATUS, new UserApi.StatusChange(name, true));
         }
@@ -42,7 +40,6 @@ final class MinioGroups {
     private static void remove(MinioCall call, String name, List<String> members)
             throws IOException, InterruptedException {
         List<String> present = call.visible(require(call, name).members(), "iam:GetGroup");
-        List<Change<?>> changes = new ArrayList<>();
         if (members.isEmpty()) {
             if (!present.isEmpty()) {
                 throw new MinioException(
@@ -50,13 +47,12 @@ final class MinioGroups {
                         "XMinioAdminGroupNotEmpty",
                         "Remove the members of " + name + " first.");
             }
-            changes.addAll(MinioAttachments.removals(call, Entity.group(name)));
-            changes.add(new Change<>(UserApi.DELETE_GROUP, new UserApi.Name(name)));
+            MinioAttachments.clear(call, Entity.group(name));
+            call.change(UserApi.DELETE_GROUP, new UserApi.Name(name));
         }
         for (String member : present.stream().filter(members::contains).toList()) {
-            changes.add(new Change<>(UserApi.REMOVE_MEMBER, new UserApi.Membership(name, member)));
+            call.change(UserApi.REMOVE_MEMBER, new UserApi.Membership(name, member));
         }
-        call.changeAll(changes);
     }
 
     static Reply setStatus(MinioCall call) throws IOException, InterruptedException {

@@ -81,9 +81,19 @@ public final class MinioPolicies {
         }
         Stored policy = StoredDocuments.ofPolicy(call.body(".*"));
         List<PolicyApi.Policy> parts = new MinioPolicies(call).parts(name);
-        if (parts.isEmpty() && !create(call, name, policy)) {
-            parts = new MinioPolicies(call).parts(name);
+        if (parts.isEmpty()) {
+            call.create(
+                    PolicyApi.CREATE,
+                    stored(name, policy),
+                    () -> update(call, new MinioPolicies(call).parts(name), policy));
         }
+        update(call, parts, policy);
+        return MinioCall.OK;
+    }
+
+    /** Puts a document into the first part, and empties the others. */
+    private static void update(MinioCall call, List<PolicyApi.Policy> parts, Stored document) {
+        Stored policy = document;
         for (PolicyApi.Policy part : parts) {
             // An update restarts the time from which the policy's users may read the past.
             if (!policy.document().equals(part.document())
@@ -95,7 +105,6 @@ public final class MinioPolicies {
             }
             policy = new Stored(StoredDocuments.NOTHING, "");
         }
-        return MinioCall.OK;
     }
 
     static Reply remove(MinioCall call) throws IOException, InterruptedException {
@@ -142,11 +151,11 @@ public final class MinioPolicies {
     /**
      * Returns the stored policies that make up a policy, and stores a built-in one if necessary.
      */
-    List<String> attachable(String name) throws IOException, InterruptedException {
+    List<String> attachable(String name) {
         if (!parts(name).isEmpty()) {
             return parts(name).stream().map(PolicyApi.Policy::name).toList();
         }
-        var _ = create(call, name, StoredDocuments.ofPolicy(builtIn(name)));
+        call.create(PolicyApi.CREATE, stored(name, StoredDocuments.ofPolicy(builtIn(name))));
         return List.of(MinioNames.POLICY_PREFIX + "-" + name);
     }
 
@@ -155,11 +164,6 @@ public final class MinioPolicies {
                 .anyMatch(part ->
                         part.name().equals(stored)
                                 && String.valueOf(part.document()).contains("\"Deny\""));
-    }
-
-    private static boolean create(MinioCall call, String name, Stored policy)
-            throws IOException, InterruptedException {
-        return call.create(PolicyApi.CREATE, stored(name, policy));
     }
 
     private static PolicyApi.NewPolicy stored(String name, Stored policy) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.identity.UserApi;
-import io.cyxcloud.admin.minio.MinioCall.Change;
+import io.cyxcloud.admin.identity.UserRegistry;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.s3.auth.core.AccessKeys.StoredKey;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** MinIO's users. Each is a member of root's account, and has an access key with its name. */
 final class MinioUsers {
@@ -36,28 +35,33 @@ final class MinioUsers {
             throw AdminException.conflict(
                     "the access key " + name + " is taken: choose another name");
         }
-        // A denial must not leave a user without a key.
-        var newKey = new UserApi.NewKey(name, name, secret, null, null, null);
-        if (key.isEmpty()) {
-            call.require(new Change<>(UserApi.CREATE_KEY, newKey));
-        } else {
-            call.require(edit(call, name, null));
-        }
-        if (disabled) {
-            call.require(new Change<>(UserApi.SET_STATUS, new UserApi.StatusChange(name, true)));
-        }
         boolean isNew =
-                !call.isSelf(name)
-                        && call.create(UserApi.CREATE, new UserApi.NewUser(name, null, false));
-        if (disabled) {
+                UserRegistry.of(call.cluster).users().stream()
+                        .noneMatch(user -> user.name().equals(name));
+        if (!call.isSelf(name)) {
+            call.create(UserApi.CREATE, new UserApi.NewUser(name, null, false));
+        }
+        if (disabled && isNew) {
+            call.change(UserApi.SET_STATUS, new UserApi.StatusChange(name, true));
+        } else if (disabled) {
             setStatus(call, name, true);
         }
-        if (key.isPresent() || !call.create(UserApi.CREATE_KEY, newKey)) {
+        if (key.isPresent()) {
             replaceSecret(call, name, secret);
+        } else {
+            call.create(
+                    UserApi.CREATE_KEY,
+                    new UserApi.NewKey(name, name, secret, null, null, null),
+                    () -> replaceSecret(call, name, secret));
         }
         String policies = MinioCall.text(body, "policy");
         if (policies != null) {
-            MinioAttachments.replace(call, Entity.user(name), policies);
+            Entity user = Entity.user(name);
+            MinioAttachments.replace(
+                    call,
+                    user,
+                    isNew ? List.of() : MinioAttachments.attached(call, user),
+                    policies);
         }
         if (!disabled && !isNew && !call.isSelf(name) && isDisabled(require(call, name))) {
             setStatus(call, name, false);
@@ -79,32 +83,24 @@ final class MinioUsers {
                         .find(name)
                         .filter(key -> key.secretKey().equals(secret))
                         .isPresent();
-        call.changeAll(List.of(edit(call, name, isSame ? null : secret)));
-    }
-
-    private static Change<?> edit(MinioCall call, String name, @Nullable String secret) {
-        return new Change<>(
+        call.change(
                 call.forKeysOf(name, UserApi.EDIT_OWN_KEY, UserApi.EDIT_KEY),
-                new UserApi.KeyEdit(name, secret, null, null, null));
+                new UserApi.KeyEdit(name, isSame ? null : secret, null, null, null));
     }
 
     /** Deletes the keys first, so that none outlives a Deny. */
     static Reply remove(MinioCall call) throws IOException, InterruptedException {
         call.requireAny(UserApi.DELETE);
-        List<Change<?>> changes = new ArrayList<>();
         for (UserApi.User user : withHolder(call, call.parameter("accessKey"))) {
             for (UserApi.Key key : call.visible(user.keys(), "iam:ListAccessKeys")) {
-                changes.add(new Change<>(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey())));
+                call.change(UserApi.DELETE_KEY, new UserApi.KeyId(key.accessKey()));
             }
             for (String group : groups(call, user)) {
-                changes.add(
-                        new Change<>(
-                                UserApi.REMOVE_MEMBER, new UserApi.Membership(group, user.name())));
+                call.change(UserApi.REMOVE_MEMBER, new UserApi.Membership(group, user.name()));
             }
-            changes.addAll(MinioAttachments.removals(call, Entity.user(user.name())));
-            changes.add(new Change<>(UserApi.DELETE, new UserApi.Name(user.name())));
+            MinioAttachments.clear(call, Entity.user(user.name()));
+            call.change(UserApi.DELETE, new UserApi.Name(user.name()));
         }
-        call.changeAll(changes);
         return MinioCall.OK;
     }
 

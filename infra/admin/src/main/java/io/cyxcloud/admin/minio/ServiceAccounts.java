@@ -69,15 +69,18 @@ final class ServiceAccounts {
                         expiresMs == 0 ? null : expiresMs,
                         status(MinioCall.text(body, "status")),
                         notes);
+        if (accessKey.equals(user)) {
+            throw taken(accessKey);
+        }
         if (user.equals(call.rootName())) {
             createRootHolder(call);
         }
-        if (accessKey.equals(user) || !call.create(endpoint, key)) {
-            throw new MinioException(
-                    400,
-                    "XMinioIAMServiceAccountNotAllowed",
-                    "The access key " + accessKey + " is already taken.");
-        }
+        call.create(
+                endpoint,
+                key,
+                () -> {
+                    throw taken(accessKey);
+                });
         return call.encrypted(
                 Map.of(
                         "credentials",
@@ -87,12 +90,18 @@ final class ServiceAccounts {
                                 .put("expiration", Instant.ofEpochMilli(expiresMs).toString())));
     }
 
+    private static MinioException taken(String accessKey) {
+        return new MinioException(
+                400,
+                "XMinioIAMServiceAccountNotAllowed",
+                "The access key " + accessKey + " is already taken.");
+    }
+
     private static void createRootHolder(MinioCall call) throws IOException, InterruptedException {
         String name = call.rootName();
-        var _ =
-                call.create(
-                        UserApi.CREATE,
-                        new UserApi.NewUser(name, name + MinioNames.DISPLAY_SUFFIX, false));
+        call.create(
+                UserApi.CREATE, new UserApi.NewUser(name, name + MinioNames.DISPLAY_SUFFIX, false));
+        call.commit(); // Until it has a key, this user has no effect.
         UserApi.User holder =
                 MinioUsers.find(call, name)
                         .filter(MinioUsers::isImported)
