@@ -180,6 +180,7 @@ public final class ServerCommand implements Callable<Integer> {
                     log.open(machine.runDirectory().root().resolve("server.log"))
                             .map(Path::toString)
                             .orElse("standard error");
+            machine.onRestoration(log::reopenIfMissing);
             log.expectOutage(() -> stop.isRequested() && machine.lacksQuorum());
             List<Disk> survivors = machine.survivorsOfLoss();
             if (!survivors.isEmpty()) {

@@ -82,9 +82,13 @@ public final class StatusCommand implements Callable<Integer> {
     /** Responds to this command on a server's machine, until the result is closed. */
     public static AutoCloseable serve(Machine machine) {
         try {
-            return StatusSocket.serve(
-                    machine.runDirectory().statusSocket(),
-                    (json, wait) -> output(ClusterRoutes.report(machine.status(wait)), json));
+            StatusSocket socket =
+                    StatusSocket.serve(
+                            machine.runDirectory().statusSocket(),
+                            (json, wait) ->
+                                    output(ClusterRoutes.report(machine.status(wait)), json));
+            machine.onRestoration(socket::listenIfMissing);
+            return socket;
         } catch (IOException e) {
             LoggerFactory.getLogger(StatusCommand.class)
                     .info("'cyxcloud status' will connect to the brokers itself: {}", e.toString());

@@ -43,26 +43,43 @@ final class StatusSocket implements AutoCloseable {
     }
 
     private final Path path;
-    private final ServerSocketChannel listener;
-    private final Thread thread;
-    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
+    private final Source source;
+    private Runnable stopListening = () -> {};
+    private boolean isClosed;
 
-    private StatusSocket(Path path, ServerSocketChannel listener, Source source) {
+    private StatusSocket(Path path, Source source) {
         this.path = path;
-        this.listener = listener;
-        this.thread = Thread.ofPlatform().daemon().name("status-socket").start(() -> run(source));
+        this.source = source;
     }
 
     /** Starts to serve, replacing a killed server's socket. Fails if the path is too long. */
     static StatusSocket serve(Path path, Source source) throws IOException {
         Files.deleteIfExists(path);
+        StatusSocket socket = new StatusSocket(path, source);
+        socket.listenIfMissing();
+        return socket;
+    }
+
+    /** Creates the socket's file again if it has been deleted. */
+    synchronized void listenIfMissing() throws IOException {
+        if (isClosed || Files.exists(path)) {
+            return;
+        }
+        stopListening.run();
         ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
-            return new StatusSocket(path, listener.bind(UnixDomainSocketAddress.of(path)), source);
+            listener.bind(UnixDomainSocketAddress.of(path));
         } catch (IOException e) {
             listener.close();
             throw e;
         }
+        Thread thread =
+                Thread.ofPlatform().daemon().name("status-socket").start(() -> run(listener));
+        stopListening =
+                () -> {
+                    SocketDeadlines.closeQuietly(listener);
+                    thread.interrupt();
+                };
     }
 
     /** Returns the server's response, or empty if it gives none in time. */
@@ -91,7 +108,8 @@ final class StatusSocket implements AutoCloseable {
         }
     }
 
-    private void run(Source source) {
+    private void run(ServerSocketChannel listener) {
+        Semaphore requests = new Semaphore(REQUESTS_MAX);
         try {
             while (true) {
                 requests.acquire();
@@ -99,14 +117,14 @@ final class StatusSocket implements AutoCloseable {
                 Thread.ofPlatform()
                         .daemon()
                         .name("status-request")
-                        .start(() -> handle(accepted, source));
+                        .start(() -> handle(accepted, requests));
             }
         } catch (IOException | InterruptedException e) {
             SocketDeadlines.closeQuietly(listener); // later commands are refused at once
         }
     }
 
-    private void handle(SocketChannel client, Source source) {
+    private void handle(SocketChannel client, Semaphore requests) {
         CompletableFuture<Boolean> finished = SocketDeadlines.closeAfter(client, RESPONSE_TIMEOUT);
         try (client) {
             respond(client, source);
@@ -134,9 +152,9 @@ final class StatusSocket implements AutoCloseable {
 
     /** Stops accepting requests. */
     @Override
-    public void close() {
-        SocketDeadlines.closeQuietly(listener);
-        thread.interrupt();
+    public synchronized void close() {
+        isClosed = true;
+        stopListening.run();
         try {
             Files.deleteIfExists(path);
         } catch (IOException _) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,20 @@ class StatusSocketTest {
             assertThat(StatusSocket.request(path, false, WAIT, PATIENT)).contains(large);
         }
         assertThat(StatusSocket.request(path, false, WAIT, PATIENT)).isEmpty();
+    }
+
+    @Test
+    void aDeletedSocketReturnsUnlessItIsClosed(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("s");
+        Output degraded = new Output(1, "");
+        StatusSocket socket = StatusSocket.serve(path, (_, _) -> degraded);
+        try (socket) {
+            Files.delete(path);
+            socket.listenIfMissing();
+            assertThat(StatusSocket.request(path, true, WAIT, PATIENT)).contains(degraded);
+        }
+        socket.listenIfMissing();
+        assertThat(path).doesNotExist();
     }
 
     @Test

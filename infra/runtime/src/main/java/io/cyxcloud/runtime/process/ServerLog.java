@@ -12,12 +12,14 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
 import io.cyxcloud.events.thread.BackgroundThread;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -44,6 +46,7 @@ public final class ServerLog implements AutoCloseable {
     private final Logger root;
     private final String target;
     private final Optional<Appender<ILoggingEvent>> terminal;
+    private final AtomicBoolean mayBeMissing = new AtomicBoolean();
     private volatile boolean hasFailed;
 
     ServerLog(Logger root, String target) {
@@ -86,6 +89,11 @@ public final class ServerLog implements AutoCloseable {
         return Optional.of(file);
     }
 
+    /** Has the file created again if it was deleted. Does not block. */
+    public void reopenIfMissing() {
+        mayBeMissing.set(true);
+    }
+
     /** Does not warn about an unavailable log while a condition holds, which must not block. */
     public void expectOutage(BooleanSupplier condition) {
         root.getLoggerContext().addTurboFilter(new ExpectedOutage(condition));
@@ -103,21 +111,14 @@ public final class ServerLog implements AutoCloseable {
 
     private void write(Path file) throws InterruptedException {
         LoggerContext logs = new LoggerContext();
-        logs.putProperty(LogSetup.FILE, file.toString());
-        logs.getStatusManager()
-                .add((Status status) -> {
-                    if (status.getLevel() == Status.ERROR) {
-                        fail(file, status.getThrowable() == null ? status : status.getThrowable());
-                    }
-                });
         try {
-            JoranConfigurator configurator = new JoranConfigurator();
-            configurator.setContext(logs);
-            configurator.doConfigure(
-                    requireNonNull(
-                            ServerLog.class.getResource("/" + LogSetup.configuration("file"))));
+            configure(logs, file);
             for (boolean isRunning = true; isRunning; ) {
                 isRunning = writer.pause(WRITE_PERIOD);
+                if (mayBeMissing.getAndSet(false) && !Files.exists(file)) {
+                    logs.reset();
+                    configure(logs, file);
+                }
                 for (ILoggingEvent event = queue.poll(); event != null; event = queue.poll()) {
                     logs.getLogger(Logger.ROOT_LOGGER_NAME).callAppenders(event);
                 }
@@ -127,6 +128,20 @@ public final class ServerLog implements AutoCloseable {
         } finally {
             logs.stop();
         }
+    }
+
+    private void configure(LoggerContext logs, Path file) throws JoranException {
+        logs.putProperty(LogSetup.FILE, file.toString());
+        logs.getStatusManager()
+                .add((Status status) -> {
+                    if (status.getLevel() == Status.ERROR) {
+                        fail(file, status.getThrowable() == null ? status : status.getThrowable());
+                    }
+                });
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(logs);
+        configurator.doConfigure(
+                requireNonNull(ServerLog.class.getResource("/" + LogSetup.configuration("file"))));
     }
 
     private void fail(Path file, Object reason) {

@@ -8,6 +8,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
@@ -43,6 +45,20 @@ class ServerLogTest {
         assertThat(terminal.list)
                 .map(ILoggingEvent::getMessage)
                 .containsExactly("problem", "waiting");
+    }
+
+    @Test
+    void aDeletedFileReturns(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("server.log");
+        try (ServerLog log = new ServerLog(root, "")) {
+            assertThat(log.open(file)).contains(file);
+            await().until(() -> Files.deleteIfExists(file));
+            log.reopenIfMissing();
+            await().until(() -> Files.exists(file));
+            root.info("later detail");
+        }
+        assertThat(file).content().contains("later detail");
+        assertThat(terminal.list).isEmpty();
     }
 
     @Test

@@ -160,7 +160,8 @@ public final class Machine implements AutoCloseable {
         this.report = report;
         this.onFailure = onFailure;
         this.departure = new Departure(files, onFailure);
-        this.runKeeper = new RunDirectoryKeeper(files, this::announce, onFailure);
+        this.runKeeper = new RunDirectoryKeeper(files, onFailure);
+        runKeeper.add(this::announce);
         String host = MachineFiles.listenHost(config);
         int s3Port = config.gateway().port();
         PortChoice.requireFree(MachineFiles.gatewayHost(options, config), s3Port, "--port");
@@ -496,6 +497,11 @@ public final class Machine implements AutoCloseable {
         if (disklessRounds == DISKLESS_ROUNDS_MAX) {
             onFailure.accept("no disk works: " + String.join("; ", files.disks().problems()));
         }
+    }
+
+    /** Adds a step that recreates a file of the run directory after a deletion. Thread-safe. */
+    public void onRestoration(Restoration step) {
+        runKeeper.add(step);
     }
 
     /** Makes the server visible to local commands. */

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,23 +29,22 @@ final class RunDirectoryKeeper implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Writes the file through which local commands find the server. */
-    interface Announcement {
-        void write() throws IOException;
-    }
-
     private final MachineFiles files;
-    private final Announcement announcement;
+    private final List<Restoration> steps = new CopyOnWriteArrayList<>();
     private final Consumer<String> onFailure;
     private final BackgroundThread thread = new BackgroundThread("run-directory");
     private Set<Path> known = Set.of();
     private boolean isSettled;
     private volatile Optional<String> problem = Optional.empty();
 
-    RunDirectoryKeeper(MachineFiles files, Announcement announcement, Consumer<String> onFailure) {
+    RunDirectoryKeeper(MachineFiles files, Consumer<String> onFailure) {
         this.files = files;
-        this.announcement = announcement;
         this.onFailure = onFailure;
+    }
+
+    /** Adds a step that runs once the keys and certificates are restored. Thread-safe. */
+    void add(Restoration step) {
+        steps.add(step);
     }
 
     void start() {
@@ -65,7 +66,9 @@ final class RunDirectoryKeeper implements AutoCloseable {
                 isSettled = false;
                 files.roster().copyToRunDirectory(); // the refused names before any certificate
                 files.shared().restoreRunDirectory();
-                announcement.write();
+                for (Restoration step : steps) {
+                    step.restore();
+                }
                 problem = Optional.empty();
                 // A deletion may still be in progress, until a restoration finds nothing to add.
                 isSettled = !present.isEmpty() && present.equals(list());

@@ -122,8 +122,8 @@ class MachineFilesTest {
             RunDirectory run = files.run();
             List<String> failures = new ArrayList<>();
             AtomicInteger restorations = new AtomicInteger();
-            var keeper =
-                    new RunDirectoryKeeper(files, restorations::incrementAndGet, failures::add);
+            var keeper = new RunDirectoryKeeper(files, failures::add);
+            keeper.add(restorations::incrementAndGet);
             keeper.check();
             var _ = files.shared().certificate(new PeerIdentity(PeerRole.BROKER, "m1"));
             MachineEntry other =
