@@ -14,18 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param logWriteCount inline uploads and deletes that its gateway served since the last report
  * @param logWriteP99Us their 99th percentile latency, in microseconds; 0 without any
  * @param traffic the requests that its gateway served since the last report; null without any
+ * @param warnings lasting faults that leave its roles ready
  */
 public record RoleReport(
         String process,
         List<RoleReadiness> roles,
         long logWriteCount,
         long logWriteP99Us,
-        @Nullable Traffic traffic) {
+        @Nullable Traffic traffic,
+        List<String> warnings) {
     /** The time between two reports, unless one differs. */
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
     public RoleReport {
         roles = List.copyOf(roles);
+        warnings = List.copyOf(warnings);
     }
 
     /**

@@ -101,6 +101,7 @@ public final class NotificationRoutes {
     }
 
     private static AdminException notFound(String name) {
-        return AdminException.notFound("there is no notification target " + name);
+        return AdminException.notFound(
+                "neither the log nor this machine's settings have a notification target " + name);
     }
 }

@@ -152,7 +152,6 @@ public final class ClusterStatusReader implements AutoCloseable {
     private final Duration patience;
     private final long startedMs;
     private final Supplier<List<String>> findings;
-    private final Supplier<List<String>> warnings;
     private final CloseableStack sources = new CloseableStack();
     private final DisksFold nodes = new DisksFold();
     private final TrafficHistory traffic = new TrafficHistory();
@@ -184,27 +183,21 @@ public final class ClusterStatusReader implements AutoCloseable {
             KafkaAccess kafka,
             Duration patience,
             Supplier<List<String>> findings) {
-        this(config, kafka, patience, 0, findings, List::of);
+        this(config, kafka, patience, 0, findings);
     }
 
-    /**
-     * Ignores the heartbeats before a Unix time, because they may precede a crash.
-     *
-     * @param warnings like the findings, but they do not affect what may fail
-     */
+    /** Ignores the heartbeats before a Unix time, because they may precede a crash. */
     private ClusterStatusReader(
             CyxConfig config,
             KafkaAccess kafka,
             Duration patience,
             long startedMs,
-            Supplier<List<String>> findings,
-            Supplier<List<String>> warnings) {
+            Supplier<List<String>> findings) {
         this.config = config;
         this.kafka = kafka.withShortTimeout();
         this.patience = patience;
         this.startedMs = startedMs;
         this.findings = findings;
-        this.warnings = warnings;
         this.map = source(this::connectMap);
         this.feed = source(this::connectFeed);
         this.quarantine =
@@ -267,8 +260,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                                 context.kafka(),
                                 PATIENCE,
                                 System.currentTimeMillis(),
-                                findings,
-                                context.healthChecks()::warnings));
+                                findings));
     }
 
     /** Returns what is known within a time. The verdict names what is not. */
@@ -350,7 +342,7 @@ public final class ClusterStatusReader implements AutoCloseable {
                 logReplicas.orElse(null),
                 alerts.stream().distinct().toList(),
                 HealthVerdict.of(unknown, faults),
-                roles.and(HealthVerdict.of(List.of(), warnings.get())),
+                roles,
                 folded.upgrade());
     }
 

@@ -104,7 +104,8 @@ class RequestTraceTest implements EventStream.Listener {
                 List.of(),
                 0,
                 0,
-                new Traffic(1, RequestTotals.ZERO, List.of(), Map.of(), Map.of(), unlogged));
+                new Traffic(1, RequestTotals.ZERO, List.of(), Map.of(), Map.of(), unlogged),
+                List.of());
     }
 
     private static Predicate<AccessRecord> filter(String query) {

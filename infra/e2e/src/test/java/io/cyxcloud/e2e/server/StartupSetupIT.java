@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class StartupSetupIT {
     private static final String ONE_PARTITION = "kafka.partitions=1";
-    private static final String OVERRIDE = "the stored notification target hook overrides";
+    private static final String OVERRIDE = "m1: the stored notification target hook overrides";
     private static final ConditionFactory PATIENTLY =
             Awaitility.await().atMost(Duration.ofMinutes(2));
 

@@ -40,7 +40,7 @@ final class NotificationDelivery {
     }
 
     private static String overridden(String name) {
-        return "the stored notification target %s overrides the one in this machine's settings or environment. Remove one of the two"
+        return "the stored notification target %s overrides the one in its settings or environment. Remove one of the two"
                 .formatted(name);
     }
 }

@@ -32,7 +32,7 @@ public final class ProjectionRole {
     /** A server goes on without it: S3 needs no tables, and a reset needs the server's brokers. */
     private static void fail(ProcessContext context, String reason) {
         if (context.hasManyRoles()) {
-            context.healthChecks().warn(reason + " (it has stopped until this server restarts)");
+            context.healthChecks().warn(reason + " (it has stopped until that server restarts)");
         } else {
             context.roleFailed(reason);
         }

@@ -125,7 +125,10 @@ public final class RoleReporter {
         if (unreported == null) {
             unreported = traffic.take();
         }
-        var report = new RoleReport(name, readiness, writes.count(), writes.p99Us(), unreported);
+        List<String> warnings = readiness.isEmpty() ? List.of() : checks.warnings();
+        var report =
+                new RoleReport(
+                        name, readiness, writes.count(), writes.p99Us(), unreported, warnings);
         return log.append(Topics.ROLE_REPORTS, 0, RecordKeys.ofText(name), report);
     }
 }

@@ -168,7 +168,8 @@ class LatencyThrottlerTest {
     private double report(long writeCount, long p99Us) {
         for (int i = 0; i < MINUTE_S; i++) {
             simulate(2, 0, 0);
-            foreground.onReport(new RoleReport("m1", List.of(), writeCount, p99Us, null), nowMs);
+            foreground.onReport(
+                    new RoleReport("m1", List.of(), writeCount, p99Us, null, List.of()), nowMs);
         }
         return foreground.throttle().ofCluster();
     }

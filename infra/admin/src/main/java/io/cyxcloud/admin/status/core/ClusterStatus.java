@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param alerts active conditions that need an operator
  * @param findings unavailable if the log or metadata could not be read, and degraded if the
  *     reader's machine knows of a fault
- * @param roles whether a gateway, a worker and repair are ready, and the warnings of the reader's
- *     own roles
+ * @param roles whether a gateway, a worker and repair are ready, and the warnings of all processes
  * @param upgrade the next step of an unfinished upgrade; empty if there is none
  */
 public record ClusterStatus(

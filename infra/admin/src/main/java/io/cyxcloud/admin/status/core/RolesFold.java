@@ -66,6 +66,8 @@ public final class RolesFold {
         census("worker")
                 .outage("jobs wait, and small objects stay in the log")
                 .ifPresent(warnings::add);
+        latest.forEach((process, received) ->
+                received.report().warnings().forEach(one -> warnings.add(process + ": " + one)));
         return HealthVerdict.of(gateways.outage("S3 requests fail").stream().toList(), warnings);
     }
 

@@ -46,6 +46,14 @@ class RolesFoldTest {
     }
 
     @Test
+    void showsTheWarningsOfEveryProcessUntilTheyAreWithdrawn() {
+        var _ = after(SERVER);
+        assertThat(after(new RoleReport("m2", SERVER.roles(), 0, 0, null, List.of("a fault"))))
+                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("m2: a fault")));
+        assertThat(after(ready("m2", "gateway"))).isEqualTo(HealthVerdict.HEALTHY);
+    }
+
+    @Test
     void oneReadyWorkerSuffices() {
         var _ = after(SERVER);
         assertThat(after(unready("m2", "worker"))).isEqualTo(HealthVerdict.HEALTHY);
@@ -82,11 +90,12 @@ class RolesFoldTest {
                 Stream.of(roles).map(role -> new RoleReadiness(role, "")).toList(),
                 0,
                 0,
-                null);
+                null,
+                List.of());
     }
 
     private static RoleReport unready(String process, String role) {
         return new RoleReport(
-                process, List.of(new RoleReadiness(role, "too few disks")), 0, 0, null);
+                process, List.of(new RoleReadiness(role, "too few disks")), 0, 0, null, List.of());
     }
 }
