@@ -13,7 +13,8 @@ import java.util.Optional;
 public record Announcement(RulesRange supported, RulesRange inUse, String release) {
     public static final String HEADER = "cyx-sw";
 
-    private static final String RELEASE =
+    /** The version of this software, or "unknown" if it does not run from its jars. */
+    public static final String RELEASE =
             Objects.requireNonNullElse(
                     Announcement.class.getPackage().getImplementationVersion(), "unknown");
 

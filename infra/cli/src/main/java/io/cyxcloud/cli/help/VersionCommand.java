@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.help;
 
+import io.cyxcloud.events.codec.Announcement;
 import io.cyxcloud.runtime.json.EventJson;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.AppInfoParser;
@@ -31,10 +32,7 @@ public final class VersionCommand implements Callable<Integer>, IVersionProvider
     }
 
     private static Versions versions() {
-        String packaged = VersionCommand.class.getPackage().getImplementationVersion();
         return new Versions(
-                packaged == null ? "(not packaged)" : packaged,
-                AppInfoParser.getVersion(),
-                Runtime.version().toString());
+                Announcement.RELEASE, AppInfoParser.getVersion(), Runtime.version().toString());
     }
 }

@@ -87,6 +87,7 @@ class UpgradeIT {
             restart(cluster, next, first);
             assertThat(server.run("upgrade", "--finalize").errors())
                     .contains("m2 lacks", "m3 lacks");
+            assertThat(server.output("upgrade")).containsPattern("m1: release \\d+\\.\\d+\\.\\d+");
             restart(cluster, next, second, third);
             create(first, "before-rollback");
             restart(cluster, old, first, second, third);

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.node;
 
+import io.cyxcloud.events.codec.Announcement;
 import io.cyxcloud.events.disk.DiskCommand;
 import io.cyxcloud.events.disk.Heartbeat;
 import io.cyxcloud.events.log.EventLog;
@@ -38,9 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageNode.class);
-    private static final String VERSION =
-            Optional.ofNullable(StorageNode.class.getPackage().getImplementationVersion())
-                    .orElse("development");
 
     /**
      * A live duplicate is seen twice within this many heartbeat periods, even if the event log is
@@ -272,7 +270,7 @@ public final class StorageNode implements AutoCloseable {
                     case EngineHealth.Degraded(String reason) -> reason;
                     case EngineHealth.Failed(String reason) -> reason;
                 },
-                VERSION,
+                Announcement.RELEASE,
                 clock.millis(),
                 health instanceof EngineHealth.Failed(String reason) ? reason : "",
                 report.readP99Us(),
