@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The roster's copies on disks, which the cluster secret authenticates. Blocking and thread-safe.
@@ -28,12 +29,17 @@ public record RosterCopies(ClusterSecret secret) {
     }
 
     private String whyNone(List<Disk> disks) {
-        if (disks.stream().allMatch(disk -> DiskSet.readRoster(disk).isEmpty())) {
+        Optional<Disk> readable =
+                disks.stream().filter(disk -> DiskSet.readRoster(disk).isPresent()).findFirst();
+        if (readable.isEmpty()) {
             return "no disk has an intact cluster/roster.json. Copy it from another machine of the cluster";
         }
         return authentic(disks).isEmpty()
-                ? "wrong cluster secret for cluster/roster.json, or someone has replaced that file. Provide the right one %s. To change it, also set %2$s_FILE. If this machine has had none so far, start it with %2$s=none"
-                        .formatted(ClusterSecret.WHERE, ClusterSecret.PREVIOUS)
+                ? "wrong cluster secret for %s, or someone has replaced that file. Provide the right one %s. To change it, also set %3$s_FILE. If this machine has had none so far, start it with %3$s=none"
+                        .formatted(
+                                readable.get().rosterFile(),
+                                ClusterSecret.WHERE,
+                                ClusterSecret.PREVIOUS)
                 : "the disks have removed each other from the cluster. List only the current ones";
     }
 

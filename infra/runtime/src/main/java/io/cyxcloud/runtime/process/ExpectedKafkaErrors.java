@@ -28,6 +28,10 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                             isCausedBy(event, CancellationException.class)
                                     // The last machine to stop has no quorum.
                                     || says(event, "controller to approve controlled shutdown");
+                    // That stop has marked the coordinators as active, to end their threads.
+                    case "org.apache.kafka.coordinator.group.GroupCoordinatorService",
+                            "org.apache.kafka.coordinator.share.ShareCoordinatorService" ->
+                            says(event, "coordinator is already running");
                     // A new replica fetches before the leader has learned of it, and retries.
                     case "kafka.cluster.Partition" -> says(event, "exist in the leader node");
                     // A request has arrived during an election. Its sender retries.
