@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cyxcloud.e2e.support.Shell;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -51,7 +52,11 @@ final class PodRunner implements AutoCloseable {
     private final MachineNetwork network;
     private final Path directory;
 
-    PodRunner(ControlPlane api, ContainerImage image, MachineNetwork network, Path directory) {
+    /** The kubelet keeps secrets in memory. A server warns if they share a drive with its data. */
+    private final Path secrets = Files.createTempDirectory(Path.of("/dev/shm"), "pod-secrets");
+
+    PodRunner(ControlPlane api, ContainerImage image, MachineNetwork network, Path directory)
+            throws IOException {
         this.api = api;
         this.image = image;
         this.network = network;
@@ -98,6 +103,7 @@ final class PodRunner implements AutoCloseable {
     @Override
     public void close() throws IOException {
         killAll();
+        DirectoryTree.delete(secrets);
     }
 
     private void reconcile() throws IOException, InterruptedException {
@@ -220,7 +226,8 @@ final class PodRunner implements AutoCloseable {
                 container.mount(
                         "tmpfs", "tmpfs", target, "mode=3777", "gid=" + user.get("fsGroup"));
             } else {
-                Path source = prepare(pod, volume, home.resolve(mount.get("name").asText()));
+                Path parent = volume.has("secret") ? secrets.resolve(home.getFileName()) : home;
+                Path source = prepare(pod, volume, parent.resolve(mount.get("name").asText()));
                 // Some storage drivers apply fsGroup at every mount, whatever the pod's policy.
                 Shell.script(
                         "chgrp -R $2 $1; chmod -R g+rwX $1; find $1 -type d -exec chmod g+s {} +",
