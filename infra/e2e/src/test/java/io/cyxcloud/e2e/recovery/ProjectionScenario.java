@@ -151,7 +151,7 @@ final class ProjectionScenario {
                 .atMost(CATCH_UP_TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(Commands.output(1, "status", cluster.option()))
-                                .contains("projection: ", "until this server restarts"));
+                                .contains("projection: ", "until that server restarts"));
     }
 
     private String metrics() throws IOException {
