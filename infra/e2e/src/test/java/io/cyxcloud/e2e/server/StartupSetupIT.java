@@ -58,10 +58,12 @@ class StartupSetupIT {
         String target = "notifications.targets=hook=" + configured.url();
         try (MachineCluster cluster = MachineCluster.start(data, 4, ONE_PARTITION, init, target);
                 TestBucketClient objects = new TestBucketClient(cluster, "declared")) {
+            assertThat(Commands.output(1, "status", cluster.option()))
+                    .as("the first status")
+                    .contains("the setup failed at startup");
             PATIENTLY.untilAsserted(() ->
                     assertThat(Commands.output(1, "status", cluster.option()))
                             .contains(
-                                    "the setup failed at startup",
                                     OVERRIDE,
                                     "Service and all acknowledged writes survive the loss of any 1 disk",
                                     "It is safe to replace one disk now"));

@@ -106,6 +106,10 @@ public final class RoleReporter {
 
     private Optional<String> problem(RoleKind role) {
         Optional<String> problem = checks.problem(role.command());
+        if (role == RoleKind.GATEWAY && checks.problemNow(HealthChecks.SETUP).isPresent()) {
+            // The first report of a ready gateway thus has the warning of a setup that failed.
+            problem = problem.or(() -> Optional.of("the machine is still starting"));
+        }
         if (problem.isEmpty()) {
             unreadySinceNs.remove(role);
             return problem;
