@@ -3,11 +3,11 @@ package io.cyxcloud.perf.compare;
 import static io.cyxcloud.perf.measure.Stopwatch.seconds;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.perf.cluster.BenchServer;
 import io.cyxcloud.perf.cluster.ServerProcess;
 import io.cyxcloud.perf.compare.ScaleReport.Cost;
 import io.cyxcloud.perf.measure.Median;
-import io.cyxcloud.perf.measure.Stopwatch;
 import io.cyxcloud.perf.retention.DiskUse;
 import io.cyxcloud.perf.s3.KeySpace;
 import io.cyxcloud.perf.s3.Payload;
@@ -149,7 +149,7 @@ final class ScaleRun implements AutoCloseable {
     /** The first PUTs only warm the JVM up. The others pay for their packs and checkpoints. */
     private void measureWrites(KeySpace doomed, long doomedCount)
             throws IOException, InterruptedException {
-        Stopwatch.Work pack = () -> CYXCLOUD.awaitBackgroundWork(directory);
+        BlockingTask pack = () -> CYXCLOUD.awaitBackgroundWork(directory);
         Usage warmUp = put(doomed, 0, doomedCount).plus(use("pack-first", pack));
 
         long count = size - storedCount;
@@ -183,7 +183,7 @@ final class ScaleRun implements AutoCloseable {
                     var _ = kept.pageMs("", PAGE_ROUNDS);
                     return kept.pageMs("/", PAGE_ROUNDS);
                 });
-        Stopwatch.Work status = () -> run("status");
+        BlockingTask status = () -> run("status");
         measure(Cost.STATUS, () -> Median.of(seconds(status), seconds(status), seconds(status)));
         measure(Cost.OPEN_FILES, () -> server.process().openFileCount());
     }
@@ -249,7 +249,7 @@ final class ScaleRun implements AutoCloseable {
     }
 
     /** Runs a step once at this size, and returns what the server used for it. */
-    private Usage use(String name, Stopwatch.Work work) throws IOException, InterruptedException {
+    private Usage use(String name, BlockingTask work) throws IOException, InterruptedException {
         double[] used =
                 steps.once(
                         size + "." + name,

@@ -521,7 +521,7 @@ class S3GatewayIT {
                                 .build();
 
         assertThatThrownBy(() -> s3.deleteObjects(b -> b.bucket(BUCKET).delete(copies.apply(500))))
-                .hasMessageContaining("Send fewer entries");
+                .hasMessageContaining("split it over several requests");
         s3.deleteObjects(b -> b.bucket(BUCKET).delete(copies.apply(200)));
         assertThat(s3.listObjectsV2(b -> b.bucket(BUCKET).prefix("&")).contents()).isEmpty();
     }

@@ -4,6 +4,10 @@ import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.backup.checkpoint.IdentityEnd;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.jobs.engine.JobSecrets;
+import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.notification.AllTargets;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
+import io.cyxcloud.jobs.notification.ManagedTargets;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -116,6 +120,13 @@ public final class AdminCluster implements AutoCloseable {
 
     public JobSecrets jobSecrets() throws IOException, InterruptedException {
         return new JobSecrets(context().keys(config));
+    }
+
+    /** Returns the notification targets as this process sees them. Blocking. */
+    public AllTargets notificationTargets() throws IOException, InterruptedException {
+        return new AllTargets(
+                new ManagedTargets(new JobStore(metadata()), jobSecrets()),
+                ConfiguredTargets.of(config));
     }
 
     /**

@@ -37,7 +37,7 @@ record Identities(AdminCluster cluster) {
     }
 
     Optional<UserRow> findUser(String name) {
-        return registry().users().stream().filter(user -> user.name().equals(name)).findFirst();
+        return registry().findUser(name);
     }
 
     UserRow user(String name) {

@@ -76,6 +76,10 @@ public final class UserRegistry implements AutoCloseable {
         return identities.users();
     }
 
+    public Optional<UserRow> findUser(String name) {
+        return users().stream().filter(user -> user.name().equals(name)).findFirst();
+    }
+
     /** Returns the IAM entities of one kind, sorted by name. They do not include access keys. */
     public List<EntityRow> entities(EntityKind kind) {
         return identities.entities(kind);

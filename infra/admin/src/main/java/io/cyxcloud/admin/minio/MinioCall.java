@@ -11,6 +11,7 @@ import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.events.json.Json;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.jobs.migration.core.MinioPolicy;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -28,23 +29,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One authenticated request, and the admin API as its sender may use it. Changes of identities are
- * authorized at once, but wait for {@link #commit}, so a denied request changes nothing. Used by
- * one thread.
+ * authorized at once, but wait for {@link #commit}, so a denied request changes nothing since the
+ * last commit. Used by one thread.
  */
 final class MinioCall implements AdminClient {
     static final Reply OK = Reply.empty(200);
-
-    /** A part of the request that is carried out later. */
-    interface Step {
-        void run() throws IOException, InterruptedException;
-    }
 
     final Caller caller;
     final AdminCluster cluster;
     final IdentityFollower identities;
     private final AdminService service;
     private final byte[] body;
-    private final Queue<Step> steps = new ArrayDeque<>();
+    private final Queue<BlockingTask> steps = new ArrayDeque<>();
     private @Nullable PayloadCipher cipher;
 
     MinioCall(Caller caller, AdminCluster cluster, IdentityFollower identities, byte[] body)
@@ -74,7 +70,7 @@ final class MinioCall implements AdminClient {
     }
 
     /** Plans a creation, and a step for when the identity exists, as if two scripts run at once. */
-    <Q extends Record> void create(Endpoint<Q, ?> endpoint, Q request, Step ifExists) {
+    <Q extends Record> void create(Endpoint<Q, ?> endpoint, Q request, BlockingTask ifExists) {
         plan(
                 endpoint,
                 request,
@@ -90,7 +86,7 @@ final class MinioCall implements AdminClient {
                 });
     }
 
-    private <Q extends Record> void plan(Endpoint<Q, ?> endpoint, Q request, Step step) {
+    private <Q extends Record> void plan(Endpoint<Q, ?> endpoint, Q request, BlockingTask step) {
         var _ = service.authorize(caller, endpoint, () -> request);
         steps.add(step);
     }

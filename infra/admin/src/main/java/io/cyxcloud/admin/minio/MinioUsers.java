@@ -35,9 +35,7 @@ final class MinioUsers {
             throw AdminException.conflict(
                     "the access key " + name + " is taken: choose another name");
         }
-        boolean isNew =
-                UserRegistry.of(call.cluster).users().stream()
-                        .noneMatch(user -> user.name().equals(name));
+        boolean isNew = UserRegistry.of(call.cluster).findUser(name).isEmpty();
         if (!call.isSelf(name)) {
             call.create(UserApi.CREATE, new UserApi.NewUser(name, null, false));
         }

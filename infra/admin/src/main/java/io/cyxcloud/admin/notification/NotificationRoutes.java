@@ -6,10 +6,7 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.notification.AllTargets;
-import io.cyxcloud.jobs.notification.ConfiguredTargets;
-import io.cyxcloud.jobs.notification.ManagedTargets;
 import io.cyxcloud.s3.notification.NotificationSink;
 import io.cyxcloud.s3.notification.TargetAddress;
 import io.cyxcloud.s3.notification.core.NotificationFormatter;
@@ -24,15 +21,7 @@ public final class NotificationRoutes {
 
     private NotificationRoutes(AdminCluster cluster) throws IOException, InterruptedException {
         this.cluster = cluster;
-        this.targets = targets(cluster);
-    }
-
-    /** Returns the targets as this process sees them. Blocking. */
-    public static AllTargets targets(AdminCluster cluster)
-            throws IOException, InterruptedException {
-        return new AllTargets(
-                new ManagedTargets(new JobStore(cluster.metadata()), cluster.jobSecrets()),
-                ConfiguredTargets.of(cluster.config()));
+        this.targets = cluster.notificationTargets();
     }
 
     public static List<Route<?, ?>> of(AdminCluster cluster) {
@@ -92,7 +81,7 @@ public final class NotificationRoutes {
     }
 
     private void requireNotReadOnly(String name) {
-        if (targets.configured().containsKey(name) && targets.stored().find(name).isEmpty()) {
+        if (targets.configured().containsKey(name) && !targets.stored().contains(name)) {
             throw AdminException.conflict(
                     "the server's settings or environment define the target "
                             + name

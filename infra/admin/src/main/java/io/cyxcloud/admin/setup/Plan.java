@@ -3,6 +3,7 @@ package io.cyxcloud.admin.setup;
 import io.cyxcloud.admin.api.AdminClient;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
+import io.cyxcloud.events.thread.BlockingTask;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,12 +12,8 @@ import java.util.Map;
 
 /** The changes that a setup needs now, in order. Building it only reads. Not thread-safe. */
 final class Plan {
-    interface Action {
-        void run() throws IOException, InterruptedException;
-    }
-
     /** A change. Its text contains no secret. */
-    record Step(String text, Action action) {}
+    record Step(String text, BlockingTask action) {}
 
     final AdminClient admin;
     final List<Step> steps = new ArrayList<>();
@@ -38,7 +35,7 @@ final class Plan {
         return endpoint.response().cast(listings.get(endpoint));
     }
 
-    void add(String text, Action action) {
+    void add(String text, BlockingTask action) {
         steps.add(new Step(text, action));
     }
 

@@ -109,12 +109,7 @@ public final class HealthChecks {
         failure = reason;
     }
 
-    /** Records a lasting fault that leaves the process alive and ready. */
-    public void warn(String fault) {
-        warnings.add(fault);
-    }
-
-    /** Records or withdraws such a fault. */
+    /** Records or withdraws a fault that leaves the process alive and ready. */
     public void setWarning(String fault, boolean isPresent) {
         var _ = isPresent ? warnings.add(fault) : warnings.remove(fault);
     }

@@ -28,7 +28,8 @@ public final class ExpectedKafkaErrors extends Filter<ILoggingEvent> {
                             isCausedBy(event, CancellationException.class)
                                     // The last machine to stop has no quorum.
                                     || says(event, "controller to approve controlled shutdown");
-                    // That stop has marked the coordinators as active, to end their threads.
+                    // ExtendedBroker.shutdown marks the coordinators as active, to end their
+                    // threads.
                     case "org.apache.kafka.coordinator.group.GroupCoordinatorService",
                             "org.apache.kafka.coordinator.share.ShareCoordinatorService" ->
                             says(event, "coordinator is already running");

@@ -9,6 +9,7 @@ import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.machine.core.CurrentLog;
 import io.cyxcloud.machine.core.DiskEntry;
@@ -499,8 +500,11 @@ public final class Machine implements AutoCloseable {
         }
     }
 
-    /** Adds a step that recreates a file of the run directory after a deletion. Thread-safe. */
-    public void onRestoration(Restoration step) {
+    /**
+     * Adds a step that recreates a file of the run directory. It runs in the background after any
+     * file there was deleted, so its own may still exist. Thread-safe.
+     */
+    public void onRestoration(BlockingTask step) {
         runKeeper.add(step);
     }
 

@@ -63,7 +63,7 @@ final class PortChoice {
             bind(host, port);
         } catch (IOException e) {
             throw new OperatorException(
-                    "cannot listen on %s:%d: %s. Check --address, free the port, or use %s"
+                    "cannot listen on %s:%d: %s. Check the address, free the port, or use %s"
                             .formatted(host, port, e.getMessage(), option),
                     e);
         }

@@ -1,6 +1,7 @@
 package io.cyxcloud.server.machine;
 
 import io.cyxcloud.events.thread.BackgroundThread;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +31,7 @@ final class RunDirectoryKeeper implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final MachineFiles files;
-    private final List<Restoration> steps = new CopyOnWriteArrayList<>();
+    private final List<BlockingTask> steps = new CopyOnWriteArrayList<>();
     private final Consumer<String> onFailure;
     private final BackgroundThread thread = new BackgroundThread("run-directory");
     private Set<Path> known = Set.of();
@@ -43,7 +44,7 @@ final class RunDirectoryKeeper implements AutoCloseable {
     }
 
     /** Adds a step that runs once the keys and certificates are restored. Thread-safe. */
-    void add(Restoration step) {
+    void add(BlockingTask step) {
         steps.add(step);
     }
 
@@ -56,7 +57,7 @@ final class RunDirectoryKeeper implements AutoCloseable {
     }
 
     /** Restores the directory if a file is gone since the last call. Blocking. */
-    void check() {
+    void check() throws InterruptedException {
         try {
             if (!claim()) {
                 return;
@@ -66,8 +67,8 @@ final class RunDirectoryKeeper implements AutoCloseable {
                 isSettled = false;
                 files.roster().copyToRunDirectory(); // the refused names before any certificate
                 files.shared().restoreRunDirectory();
-                for (Restoration step : steps) {
-                    step.restore();
+                for (BlockingTask step : steps) {
+                    step.run();
                 }
                 problem = Optional.empty();
                 // A deletion may still be in progress, until a restoration finds nothing to add.

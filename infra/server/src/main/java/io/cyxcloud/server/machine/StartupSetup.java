@@ -6,6 +6,7 @@ import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.setup.Setup;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.jobs.s3client.http.OwnGateway;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.placement.runtime.AggregateKind;
@@ -77,13 +78,9 @@ record StartupSetup(Setup setup) {
         }
     }
 
-    interface Attempt {
-        void run() throws IOException, InterruptedException;
-    }
-
     /** Repeats an attempt during an outage, and then lets the machine become ready. */
     static void run(
-            Attempt attempt, HealthChecks health, boolean isFounding, Consumer<String> report)
+            BlockingTask attempt, HealthChecks health, boolean isFounding, Consumer<String> report)
             throws InterruptedException {
         long startNs = System.nanoTime();
         String reported = "";
@@ -107,7 +104,7 @@ record StartupSetup(Setup setup) {
                     throw new OperatorException(failure, e);
                 }
                 report.accept("Warning: " + failure);
-                health.warn(failure.replace('\n', ' ') + " (shown until a restart)");
+                health.setWarning(failure.replace('\n', ' ') + " (shown until a restart)", true);
                 break;
             }
         }

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.admin.api.AdminCluster;
-import io.cyxcloud.admin.notification.NotificationRoutes;
 import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.jobs.notification.AllTargets;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -20,7 +19,7 @@ final class NotificationDelivery {
 
     static void start(AdminCluster cluster, CloseableStack parts)
             throws IOException, InterruptedException {
-        AllTargets targets = NotificationRoutes.targets(cluster);
+        AllTargets targets = cluster.notificationTargets();
         HealthChecks health = cluster.context().healthChecks();
         var messages = new TargetMessages(cluster.metadata(), cluster.config().gateway().region());
         var service =

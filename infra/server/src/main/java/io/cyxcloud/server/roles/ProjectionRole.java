@@ -32,7 +32,8 @@ public final class ProjectionRole {
     /** A server goes on without it: S3 needs no tables, and a reset needs the server's brokers. */
     private static void fail(ProcessContext context, String reason) {
         if (context.hasManyRoles()) {
-            context.healthChecks().warn(reason + " (it has stopped until that server restarts)");
+            context.healthChecks()
+                    .setWarning(reason + " (it has stopped until that server restarts)", true);
         } else {
             context.roleFailed(reason);
         }

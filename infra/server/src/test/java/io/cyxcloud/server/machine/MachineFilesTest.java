@@ -117,7 +117,7 @@ class MachineFilesTest {
 
     /** A cleaner of temporary files judges each file by its own age. */
     @Test
-    void eachDeletedFileOfTheRunDirectoryIsRestored(@TempDir Path home) throws IOException {
+    void eachDeletedFileOfTheRunDirectoryIsRestored(@TempDir Path home) throws Exception {
         try (MachineFiles files = TestFiles.open(home, "a")) {
             RunDirectory run = files.run();
             List<String> failures = new ArrayList<>();

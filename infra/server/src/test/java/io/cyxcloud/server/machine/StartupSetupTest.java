@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.admin.api.AdminException;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class StartupSetupTest {
 
     @Test
     void aConflictStopsOnlyTheFoundingStart() throws InterruptedException {
-        StartupSetup.Attempt conflict =
+        BlockingTask conflict =
                 () -> {
                     throw AdminException.conflict("no policy");
                 };

@@ -10,6 +10,7 @@ import io.cyxcloud.admin.minio.MinioNames;
 import io.cyxcloud.events.identity.AccessKeyStatus;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.jobs.migration.CanonicalSettings;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.s3.policy.core.IdentityPolicies;
@@ -37,10 +38,6 @@ public final class IdentityImport {
 
     private static final PolicyApi.Holder USERS = PolicyApi.of(EntityKind.USER);
     private static final PolicyApi.Holder GROUPS = PolicyApi.of(EntityKind.GROUP);
-
-    private interface Step {
-        void run() throws IOException, InterruptedException;
-    }
 
     private final AdminClient client;
     private final boolean dryRun;
@@ -244,7 +241,7 @@ public final class IdentityImport {
         }
     }
 
-    private void attempt(String kind, String name, Step step)
+    private void attempt(String kind, String name, BlockingTask step)
             throws IOException, InterruptedException {
         try {
             step.run();

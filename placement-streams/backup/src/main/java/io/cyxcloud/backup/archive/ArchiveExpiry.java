@@ -8,6 +8,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.events.topic.ArchivedTopics;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -39,11 +40,6 @@ import org.slf4j.LoggerFactory;
  * {@link KafkaException} if no broker is available.
  */
 public final class ArchiveExpiry {
-    /** A call into the checkpoint leader, on whose thread files expire. */
-    public interface Callback {
-        void run() throws IOException, InterruptedException;
-    }
-
     /** A partition, its topic's partition count, and its first offset in Kafka. */
     record Live(Topic<?> topic, int partition, int count, long start) {
         String directory() {
@@ -66,7 +62,7 @@ public final class ArchiveExpiry {
     private final Duration retention;
     private final long generation;
     private final BaselineSource source;
-    private final Callback cover;
+    private final BlockingTask cover;
 
     /**
      * Creates the expiry of an archive.
@@ -81,7 +77,7 @@ public final class ArchiveExpiry {
             Duration retention,
             long generation,
             BaselineSource source,
-            Callback cover) {
+            BlockingTask cover) {
         this.root = root;
         this.files = new FileArchive(root);
         this.retention = retention;

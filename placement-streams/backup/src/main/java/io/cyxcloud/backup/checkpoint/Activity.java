@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.checkpoint;
 
+import io.cyxcloud.events.thread.BlockingTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -15,11 +16,6 @@ public final class Activity {
 
     /** Shorter failures are normal while disks or brokers restart. */
     private static final long WARN_AFTER_MS = 60_000;
-
-    /** The work. */
-    public interface Work {
-        void run() throws IOException, InterruptedException;
-    }
 
     private final String description;
     private final Duration interval;
@@ -53,7 +49,7 @@ public final class Activity {
     }
 
     /** Runs the work, and returns whether it succeeded. */
-    public boolean run(Work work) throws InterruptedException {
+    public boolean run(BlockingTask work) throws InterruptedException {
         long startNs = System.nanoTime();
         try {
             work.run();

@@ -11,6 +11,7 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RecordCursor;
+import io.cyxcloud.events.thread.BlockingTask;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -32,11 +33,6 @@ public final class CheckpointClient implements AutoCloseable {
 
     /** Five seconds. */
     private static final int EMPTY_POLLS_PER_PROBE = 10;
-
-    /** Checks that the cluster responds, because a consumer waits for it silently. */
-    public interface Probe {
-        void run() throws IOException, InterruptedException;
-    }
 
     private final KafkaAccess kafka;
     private final TopicPartition partition = new TopicPartition(Topics.CHECKPOINTS.name(), 0);
@@ -60,11 +56,15 @@ public final class CheckpointClient implements AutoCloseable {
      *
      * @param truncate whether to write two, and remove all records and backup files before them
      * @param progress receives each status until the request is complete
-     * @param probe runs whenever no status has arrived for five seconds
+     * @param probe checks that the cluster responds, whenever no status has arrived for five
+     *     seconds
      * @throws OperatorException after the timeout
      */
     public CheckpointStatus request(
-            boolean truncate, Duration timeout, Consumer<CheckpointStatus> progress, Probe probe)
+            boolean truncate,
+            Duration timeout,
+            Consumer<CheckpointStatus> progress,
+            BlockingTask probe)
             throws IOException, InterruptedException {
         long offset = submit(truncate);
         try (LogReader reader = new LogReader(kafka, Map.of())) {
@@ -87,7 +87,7 @@ public final class CheckpointClient implements AutoCloseable {
             long offset,
             Duration timeout,
             Consumer<CheckpointStatus> progress,
-            Probe probe)
+            BlockingTask probe)
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         String reason =

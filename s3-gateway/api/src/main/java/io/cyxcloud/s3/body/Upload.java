@@ -147,10 +147,11 @@ public final class Upload implements BodySource {
      * Returns the EntityTooLarge error. For a body of unknown length, pass the bytes read so far.
      */
     public static S3Exception tooLarge(long sizeBytes, long bytesMax) {
-        return S3Error.ENTITY_TOO_LARGE
-                .failure()
-                .with("ProposedSize", sizeBytes)
-                .with("MaxSizeAllowed", bytesMax);
+        return withSizes(S3Error.ENTITY_TOO_LARGE.failure(), sizeBytes, bytesMax);
+    }
+
+    private static S3Exception withSizes(S3Exception error, long sizeBytes, long bytesMax) {
+        return error.with("ProposedSize", sizeBytes).with("MaxSizeAllowed", bytesMax);
     }
 
     private S3Exception wrongLength() {
@@ -246,12 +247,10 @@ public final class Upload implements BodySource {
     }
 
     private static S3Exception documentTooLarge(long sizeBytes, int bytesMax) {
-        return S3Error.ENTITY_TOO_LARGE
-                .failure(
-                        "The request's document exceeds %d bytes. Send fewer entries in each request."
-                                .formatted(bytesMax))
-                .with("ProposedSize", sizeBytes)
-                .with("MaxSizeAllowed", bytesMax);
+        String message =
+                "The request's document exceeds %d bytes. Shorten it, or split it over several requests."
+                        .formatted(bytesMax);
+        return withSizes(S3Error.ENTITY_TOO_LARGE.failure(message), sizeBytes, bytesMax);
     }
 
     /**

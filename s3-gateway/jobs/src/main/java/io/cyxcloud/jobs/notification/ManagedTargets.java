@@ -37,6 +37,10 @@ public record ManagedTargets(JobStore store, JobSecrets secrets) {
         return targets;
     }
 
+    public boolean contains(String name) {
+        return list().containsKey(name);
+    }
+
     public Optional<TargetAddress> find(String name) {
         return store.metadata()
                 .job(TargetAddress.ROW_PREFIX + name)
@@ -79,7 +83,7 @@ public record ManagedTargets(JobStore store, JobSecrets secrets) {
 
     /** Removes a target, and returns whether it existed. */
     public boolean remove(String name) {
-        boolean existed = list().containsKey(name);
+        boolean existed = contains(name);
         store.remove(TargetAddress.ROW_PREFIX + name);
         return existed;
     }
