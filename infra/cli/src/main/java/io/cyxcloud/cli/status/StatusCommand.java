@@ -38,9 +38,9 @@ import picocli.CommandLine.Spec;
         name = "status",
         description = "Show a summary of cluster health.",
         footer = {
-            "Exit code: 0 if all data is fully redundant; 1 if all data is readable but some is"
-                    + " degraded; 2 if some data is unreadable, writes are impossible, or the cluster"
-                    + " is unreachable.",
+            "Exit code: 0 if nothing has failed and all data has the redundancy that its disks allow;",
+            "1 if all data is readable, but some is degraded or another fault is listed;",
+            "2 if some data is unreadable, writes are impossible, or the cluster is unreachable.",
             "Redundancy is computed from the shard acknowledgements in the log."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
