@@ -140,6 +140,8 @@ def a_denied_command_changes_nothing(root, ann):
             json.dump({"Version": "2012-10-17", "Statement": [deny]}, file)
             file.flush()
             root.cyxcloud("user", "policy", "attach", "ann", "deny", "--inline", file.name)
+        # cyxcloud may return before the policy applies. A repeated mc command waits for all earlier changes.
+        root("admin policy attach a mc-admin --user ann")
         before = state()
         ann.fails(line, "AccessDenied")
         require_equal(state(), before)
