@@ -60,7 +60,7 @@ public final class IdentityClient implements AutoCloseable {
         return new IdentityClient(new HttpRoute(instances, tls), CommandLog.of(log), deadline);
     }
 
-    /** Appends the command and waits for its outcome. Gateways see the change within a second. */
+    /** Appends the command and waits for its outcome. Gateways apply the change afterwards. */
     public IdentityReply execute(IdentityCommand command) {
         return commands.execute(command, Deadline.in(deadline));
     }
