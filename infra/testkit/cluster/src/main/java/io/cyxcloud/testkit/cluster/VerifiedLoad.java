@@ -420,23 +420,41 @@ public final class VerifiedLoad implements AutoCloseable {
     }
 
     private void upload(S3AsyncClient s3, String key, byte[] content) {
-        String id = s3.createMultipartUpload(b -> b.bucket(bucket).key(key)).join().uploadId();
+        List<Duration> times = new ArrayList<>();
+        String id =
+                timed(times, s3.createMultipartUpload(b -> b.bucket(bucket).key(key))).uploadId();
         List<CompletedPart> parts = new ArrayList<>();
         for (int from = 0; from < content.length; from += PART_BYTES) {
             int number = parts.size() + 1;
             byte[] part =
                     Arrays.copyOfRange(content, from, Math.min(content.length, from + PART_BYTES));
-            String etag =
+            var stored =
                     s3.uploadPart(
-                                    b -> b.bucket(bucket).key(key).uploadId(id).partNumber(number),
-                                    AsyncRequestBody.fromBytes(part))
-                            .join()
-                            .eTag();
+                            b -> b.bucket(bucket).key(key).uploadId(id).partNumber(number),
+                            AsyncRequestBody.fromBytes(part));
+            String etag = timed(times, stored).eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(etag).build());
         }
-        s3.completeMultipartUpload(b ->
-                        b.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(parts)))
-                .join();
+        var completed =
+                s3.completeMultipartUpload(b ->
+                        b.bucket(bucket)
+                                .key(key)
+                                .uploadId(id)
+                                .multipartUpload(m -> m.parts(parts)));
+        var _ = timed(times, completed);
+        if (times.stream().reduce(Duration.ZERO, Duration::plus).compareTo(SLOW) > 0) {
+            TestServer.report(
+                    "the requests of %s took %s ms"
+                            .formatted(key, times.stream().map(Duration::toMillis).toList()));
+        }
+    }
+
+    /** Waits for the response to a request that was just sent, and adds the time to a list. */
+    private static <T> T timed(List<Duration> times, CompletableFuture<T> response) {
+        long startNs = System.nanoTime();
+        T result = response.join();
+        times.add(Duration.ofNanos(System.nanoTime() - startNs));
+        return result;
     }
 
     private void retry(String name, Consumer<TestBucketClient> request)
