@@ -59,7 +59,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     private final Map<Integer, BrokerEndOffsetFetcher> witnesses = new ConcurrentHashMap<>();
     private final BackgroundThread thread = new BackgroundThread("log-leaders");
     private volatile int refreshMs = METADATA_REFRESH_MS;
-    private volatile String leaderAddresses = "";
+    private volatile String liveAddresses = "";
     private volatile long lastResponseNs = System.nanoTime();
 
     public KafkaEndOffsets(KafkaAccess kafka, LocalBrokers local) {
@@ -128,11 +128,12 @@ public final class KafkaEndOffsets implements EndOffsetSource {
     }
 
     /**
-     * Returns settings for a new client that name only the brokers that currently lead partitions,
-     * if they are known. With the configured list, it might first wait for a lost broker.
+     * Returns settings for a new client that name only the unfenced brokers, if they are known.
+     * With the configured list, it might first wait for a lost broker. The leaders are not enough:
+     * one broker may lead every partition, and stays the leader until a quorum replaces it.
      */
     public KafkaAccess liveBrokers() {
-        String addresses = leaderAddresses;
+        String addresses = liveAddresses;
         return addresses.isEmpty() ? kafka : new KafkaAccess(addresses, kafka.properties());
     }
 
@@ -178,7 +179,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         try {
             Map<String, List<PartitionInfo>> topics = lookup.listTopics(METADATA_TIMEOUT);
             lastResponseNs = System.nanoTime();
-            leaderAddresses = leaderAddresses(topics);
+            liveAddresses = liveAddresses(topics);
             // Probe even without a waiting reader, to learn a new leader's epoch before the old
             // leader returns.
             for (TopicPartition known : epochs.keySet()) {
@@ -187,7 +188,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             batch.forEach(
                     (partition, result) -> forward(find(topics, partition), partition, result));
         } catch (RuntimeException | Error e) {
-            leaderAddresses = "";
+            liveAddresses = "";
             // Keep the thread alive, because its death would go unnoticed.
             batch.values().forEach(result -> result.completeExceptionally(e));
         }
@@ -249,13 +250,13 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         return fetcher;
     }
 
-    private static String leaderAddresses(Map<String, List<PartitionInfo>> topics) {
+    private static String liveAddresses(Map<String, List<PartitionInfo>> topics) {
         return topics.values().stream()
                 .flatMap(List::stream)
-                .map(PartitionInfo::leader)
-                .filter(leader -> leader != null && !leader.isEmpty())
+                .flatMap(info -> Stream.of(info.replicas()))
+                .filter(broker -> !broker.isEmpty()) // a fenced broker has no address
                 .distinct()
-                .map(leader -> Utils.formatAddress(leader.host(), leader.port()))
+                .map(broker -> Utils.formatAddress(broker.host(), broker.port()))
                 .collect(Collectors.joining(","));
     }
 

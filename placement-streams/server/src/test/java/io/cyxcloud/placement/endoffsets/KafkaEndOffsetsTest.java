@@ -189,6 +189,21 @@ class KafkaEndOffsetsTest {
         assertThat(broker(3).requestCount).hasValue(0);
     }
 
+    @Test
+    void newClientCanBootstrapFromFollowersButSkipsFencedBrokers() {
+        IntStream.range(0, 4).forEach(partition -> leaders.set(partition, 1));
+        Node leader = broker(1).node();
+        Node follower = broker(2).node();
+        replicas = new Node[] {leader, follower, new Node(3, "", -1)};
+
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(endOffsets.liveBrokers().bootstrapServers().split(",", -1))
+                                .containsExactlyInAnyOrder(
+                                        leader.host() + ":" + leader.port(),
+                                        follower.host() + ":" + follower.port()));
+    }
+
     private void useThreeReplicas() {
         replicas = new Node[] {broker(1).node(), broker(2).node(), broker(3).node()};
     }
