@@ -6,6 +6,8 @@ import io.cyxcloud.e2e.server.ServerCluster.Machine;
 import io.cyxcloud.e2e.support.Shell;
 import io.cyxcloud.kafka.broker.JournalFile;
 import io.cyxcloud.machine.core.DiskEntry;
+import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.testkit.FileDamage;
@@ -195,9 +197,20 @@ record Injection(
         block(INTERNAL_PORTS);
     }
 
-    /** Blocks the port of the metadata, the broker, the controller or the first disk. */
+    /**
+     * Blocks the port of the metadata, the broker, the controller or the disk. A moved log replica
+     * and a replaced disk have new ports.
+     */
     void blockPort(String action) throws Exception {
-        block(List.of("17001", "17002", "17003", "17014").get(random.nextInt(4)) + " -j " + action);
+        PortBlock block = owner(disk).ports();
+        int slot = entry(logDisk(machine)).logSlot();
+        List<Integer> ports =
+                List.of(
+                        block.metadata(),
+                        block.logInternal(slot),
+                        block.logController(slot),
+                        block.disk(entry(disk).number()));
+        block(ports.get(random.nextInt(ports.size())) + " -j " + action);
     }
 
     private void block(String portsAndTarget) throws Exception {
@@ -223,8 +236,7 @@ record Injection(
         drop(List.of(peer), "");
         observe(machine.toString(), peer.toString());
         Machine included = health.awaitIncludedEnd(machine, peer);
-        DiskImage log =
-                included.images().stream().filter(Injection::holdsLog).findFirst().orElseThrow();
+        DiskImage log = logDisk(included);
         TestServer.report("freezing " + log.root());
         String name = Disk.in(log.root()).orElseThrow().name().toString();
         log.freeze();
@@ -234,13 +246,22 @@ record Injection(
         cluster.healNetwork();
     }
 
-    private static boolean holdsLog(DiskImage image) {
+    private static DiskImage logDisk(Machine host) {
+        return host.images().stream()
+                .filter(image -> entry(image).logSlot() != DiskEntry.NO_LOG_SLOT)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static DiskEntry entry(DiskImage image) {
+        return owner(image).disk(Disk.in(image.root()).orElseThrow().number()).orElseThrow();
+    }
+
+    private static MachineEntry owner(DiskImage image) {
         Disk found = Disk.in(image.root()).orElseThrow();
         return DiskSet.readRoster(found)
                 .flatMap(roster -> roster.machine(found.name().machine()))
-                .flatMap(owner -> owner.disk(found.number()))
-                .filter(entry -> entry.logSlot() != DiskEntry.NO_LOG_SLOT)
-                .isPresent();
+                .orElseThrow();
     }
 
     void flapLink() throws Exception {
