@@ -189,7 +189,8 @@ class GarbageModelTest {
         long nowMs = 1_000_000;
         int number = 0;
         int[] down = new int[OBJECT_PARTITIONS];
-        for (int step = 0; step < STEPS + ENDING_STEPS; step++) {
+        int quietStep = STEPS;
+        for (int step = 0; step < quietStep + ENDING_STEPS; step++) {
             String hint = "-Dseed=" + seed + " round " + round + " step " + step;
             boolean ending = step >= STEPS;
             nowMs += ending ? 2_000 : random.nextInt(400);
@@ -254,6 +255,7 @@ class GarbageModelTest {
             }
             if (!late.isEmpty() && random.nextInt(8) == 0) {
                 shards.append(late.removeFirst(), nowMs);
+                quietStep = Math.max(STEPS, step); // it may bring a forgotten stream back
             }
             long at = nowMs;
             for (int p = 0; p < OBJECT_PARTITIONS; p++) {
