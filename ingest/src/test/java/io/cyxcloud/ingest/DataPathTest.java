@@ -440,6 +440,7 @@ class DataPathTest {
         byte[] body = body(100_000);
         StreamManifest stream = write(body, body.length);
         StreamManifest other = write(body(100_000), body.length);
+        awaitAllShardsStored(stream); // a read would report a shard that is still being written
         var swapped =
                 StreamManifest.uniform(
                         stream.stream(),
