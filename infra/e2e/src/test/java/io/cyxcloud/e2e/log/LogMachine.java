@@ -53,7 +53,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});
-        disks.watch(() -> {}, () -> new DiskSet.LogUse(System.nanoTime(), Set.of()));
+        disks.watch(() -> {}, () -> new DiskSet.LogUse(System.nanoTime(), Set.of(), Set.of()));
         return new LogMachine(
                 disks,
                 roster,

@@ -1,6 +1,7 @@
 package io.cyxcloud.machine.disk;
 
 import io.cyxcloud.machine.core.DiskEntry;
+import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.PortBlock;
@@ -206,6 +207,8 @@ final class DiskMonitor {
     }
 
     void judgePace(Bay bay, DiskSet.LogUse log) {
+        DiskName name = bay.disk().orElseThrow().name();
+        bay.pace().onRound(log.awaited().contains(name));
         List<WritePace> others =
                 comparableTo(bay)
                         .filter(other -> !fileSystem(other).equals(fileSystem(bay)))
@@ -221,7 +224,7 @@ final class DiskMonitor {
                 (machines.size() == 1 ? comparableTo(bay).count() : machines.size())
                                 >= REDUNDANT_COUNT
                         && all.stream().allMatch(disk -> disk.state().isWorking())
-                        && !log.indispensable().contains(bay.disk().orElseThrow().name());
+                        && !log.indispensable().contains(name);
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");

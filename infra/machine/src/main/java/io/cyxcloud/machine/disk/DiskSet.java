@@ -331,9 +331,10 @@ public final class DiskSet implements AutoCloseable {
      * How the log uses the disks.
      *
      * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
+     * @param awaited the disks whose syncs every write to the log waits for
      * @param indispensable the disks without which it would stop, however slow they are
      */
-    public record LogUse(long writeMark, Set<DiskName> indispensable) {}
+    public record LogUse(long writeMark, Set<DiskName> awaited, Set<DiskName> indispensable) {}
 
     /**
      * Starts to detect failed, returning and replaced disks.

@@ -29,7 +29,18 @@ final class WritePace {
 
     private static final int SLOW_FACTOR = 50;
 
+    /**
+     * The limit for a disk that every commit of the folds waits for. A commit takes up to ten
+     * syncs, and its transaction is aborted after 5 s, so no request succeeds at twice this time.
+     */
+    static final long AWAITED_SLOW_MS = 250;
+
+    /** Applies to the other disks' slowest syncs, so that a load on all disks removes none. */
+    private static final int AWAITED_SLOW_FACTOR = 5;
+
     private int waitedRounds;
+
+    private int awaitedRounds;
 
     private int quickSyncs;
 
@@ -50,6 +61,14 @@ final class WritePace {
             syncsMs.addFirst(elapsedMs);
             quickSyncs = elapsedMs >= SLOW_MS ? 0 : Math.min(QUICK_SYNCS, quickSyncs + 1);
         }
+    }
+
+    /**
+     * Records whether the log waits for the disk in this round. The lower limit applies after a few
+     * such rounds, because the syncs before them may have queued behind a replica's first copy.
+     */
+    void onRound(boolean isAwaited) {
+        awaitedRounds = isAwaited ? Math.min(SLOW_SYNCS, awaitedRounds + 1) : 0;
     }
 
     /** Returns whether the disk needs watching, for which all disks sync in every round. */
@@ -76,10 +95,7 @@ final class WritePace {
         if (others.isEmpty() || !others.stream().allMatch(WritePace::isQuick)) {
             return false;
         }
-        long limitMs =
-                others.stream()
-                        .mapToLong(other -> SLOW_FACTOR * other.fastestMs())
-                        .reduce(SLOW_MS, Math::max);
+        long limitMs = others.stream().mapToLong(this::limitMsBeside).max().orElseThrow();
         LongSummaryStatistics slow =
                 syncsMs.stream()
                         .mapToLong(ms -> ms)
@@ -89,8 +105,13 @@ final class WritePace {
                 || (slow.getCount() > 1 && slow.getSum() >= SLOW_TOTAL_MS);
     }
 
-    private long fastestMs() {
-        return Collections.min(syncsMs.stream().limit(QUICK_SYNCS).toList());
+    private long limitMsBeside(WritePace other) {
+        List<Long> recentMs = other.syncsMs.stream().limit(QUICK_SYNCS).toList();
+        long limitMs = Math.max(SLOW_MS, SLOW_FACTOR * Collections.min(recentMs));
+        return awaitedRounds < SLOW_SYNCS
+                ? limitMs
+                : Math.clamp(
+                        AWAITED_SLOW_FACTOR * Collections.max(recentMs), AWAITED_SLOW_MS, limitMs);
     }
 
     boolean isQuick() {

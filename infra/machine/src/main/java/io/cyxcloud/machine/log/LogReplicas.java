@@ -198,6 +198,7 @@ public final class LogReplicas implements AutoCloseable {
                         .mapToLong(ReplicaServer::syncMark)
                         .reduce(Long::sum)
                         .orElseGet(System::nanoTime),
+                latest.map(LogLayout::awaited).orElse(Set.of()),
                 LogLayout.indispensable(latest.map(LogState::voters).orElse(Set.of())));
     }
 

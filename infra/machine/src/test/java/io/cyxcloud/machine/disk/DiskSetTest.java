@@ -52,7 +52,10 @@ class DiskSetTest {
 
         void rounds(int count) throws Exception {
             for (int i = 0; i < count; i++) {
-                disks.monitor().runRound(PATIENCE, new DiskSet.LogUse(System.nanoTime(), Set.of()));
+                disks.monitor()
+                        .runRound(
+                                PATIENCE,
+                                new DiskSet.LogUse(System.nanoTime(), Set.of(), Set.of()));
             }
         }
     }
@@ -427,24 +430,31 @@ class DiskSetTest {
     }
 
     @Test
-    void aSlowDiskStaysWhileTheLogCannotDoWithoutIt() throws IOException {
+    void aSlowDiskLeavesIfTheLogWaitsForItAndCanDoWithoutIt() throws IOException {
         // A disk is compared only with those on other file systems.
         Path other = Files.createTempDirectory(Path.of("/dev/shm"), "slow");
         try {
             DiskMonitor monitor = start("a", "b", other.toString()).disks.monitor();
-            Bay slow = monitor.filled().getLast();
-            for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {
-                for (Bay bay : monitor.filled()) {
-                    bay.pace().onWritten(true, bay.equals(slow) ? WritePace.SLOW_MS : 1);
-                }
-            }
-            monitor.judgePace(slow, new DiskSet.LogUse(0, Set.of(new DiskName(1, 3))));
+            Set<DiskName> quick = Set.of(new DiskName(1, 1));
+            Set<DiskName> slow = Set.of(new DiskName(1, 3));
+            slowDownLastDisk(monitor, new DiskSet.LogUse(0, quick, quick));
+            slowDownLastDisk(monitor, new DiskSet.LogUse(0, slow, slow));
             assertThat(events).isEmpty();
-            monitor.judgePace(slow, new DiskSet.LogUse(0, Set.of(new DiskName(1, 1))));
+            monitor.judgePace(monitor.filled().getLast(), new DiskSet.LogUse(0, slow, quick));
             assertThat(events).containsExactly("failed m1-d3");
         } finally {
             closeAll();
             DirectoryTree.delete(other);
+        }
+    }
+
+    private static void slowDownLastDisk(DiskMonitor monitor, DiskSet.LogUse log) {
+        Bay slow = monitor.filled().getLast();
+        for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {
+            for (Bay bay : monitor.filled()) {
+                bay.pace().onWritten(true, bay.equals(slow) ? WritePace.AWAITED_SLOW_MS : 1);
+            }
+            monitor.judgePace(slow, log);
         }
     }
 

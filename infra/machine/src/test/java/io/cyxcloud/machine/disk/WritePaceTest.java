@@ -22,6 +22,16 @@ class WritePaceTest {
         return pace;
     }
 
+    /** Returns a disk that the log has waited for in each round, with one sync per round. */
+    private static WritePace awaited(long... syncsMs) {
+        WritePace pace = new WritePace();
+        for (long elapsedMs : syncsMs) {
+            pace.onWritten(true, elapsedMs);
+            pace.onRound(true);
+        }
+        return pace;
+    }
+
     @Test
     void aDiskHangsSoonOnlyWhileAnotherWorks() {
         assertThat(waiting(4).hangs(List.of(synced(9, 1)), 30)).isFalse();
@@ -44,6 +54,39 @@ class WritePaceTest {
             assertThat(synced(99, 450).isSlow(List.of(synced(9, otherMs)))).isFalse();
         }
         assertThat(synced(99, 2_000).isSlow(List.of(synced(9, 600)))).isFalse();
+    }
+
+    @Test
+    void aDiskOfTheLogIsSlowBeforeCommitsTimeOut() {
+        // Btrfs with a flush of 200 ms: a sync takes two flushes, and some queue behind a third.
+        WritePace btrfs = awaited(620, 423, 632, 437, 655);
+        for (int otherMs : new int[] {0, 8, 50, 80}) {
+            assertThat(btrfs.isSlow(List.of(synced(9, otherMs)))).isTrue();
+        }
+        assertThat(awaited(249, 249, 249, 249, 249).isSlow(List.of(synced(9, 0)))).isFalse();
+        assertThat(awaited(900, 900, 20, 900, 900).isSlow(List.of(synced(9, 0)))).isFalse();
+    }
+
+    @Test
+    void aDiskOfTheLogIsNotSlowWhileAnotherIsBusyToo() {
+        WritePace busy = awaited(16, 300, 16);
+        assertThat(awaited(700, 700, 700, 700, 700).isSlow(List.of(synced(9, 8), busy))).isFalse();
+        // The limit for a disk without the log still applies.
+        assertThat(awaited(800, 800, 800, 800, 800).isSlow(List.of(busy))).isTrue();
+    }
+
+    @Test
+    void theSyncsDuringAReplicasFirstCopyDoNotCount() {
+        List<WritePace> others = List.of(synced(9, 8));
+        WritePace pace = synced(99, 400);
+        for (int round = 0; round < WritePace.SLOW_SYNCS; round++) {
+            assertThat(pace.isSlow(others)).isFalse();
+            pace.onWritten(true, 400);
+            pace.onRound(true);
+        }
+        assertThat(pace.isSlow(others)).isTrue();
+        pace.onRound(false);
+        assertThat(pace.isSlow(others)).isFalse();
     }
 
     @Test

@@ -48,7 +48,7 @@ class DepartureTest implements Departure.Parts {
     @BeforeEach
     void start() {
         departure.attach(this);
-        files.disks().watch(() -> {}, () -> new DiskSet.LogUse(0, Set.of()));
+        files.disks().watch(() -> {}, () -> new DiskSet.LogUse(0, Set.of(), Set.of()));
     }
 
     @AfterEach

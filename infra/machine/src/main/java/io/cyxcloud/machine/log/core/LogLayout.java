@@ -152,6 +152,11 @@ public final class LogLayout {
                 && machineCount(voters) == voters.size();
     }
 
+    /** Returns the disks of the voters that have caught up, which every write waits for. */
+    public static Set<DiskName> awaited(LogState log) {
+        return log.voters().stream().filter(log::isCaughtUp).map(BrokerIds::disk).collect(toSet());
+    }
+
     /** Returns the disks whose loss would leave these voters without a quorum. */
     public static Set<DiskName> indispensable(Set<Integer> voters) {
         return voters.size() < REPLICAS_MAX

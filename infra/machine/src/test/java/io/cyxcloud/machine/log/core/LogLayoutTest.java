@@ -2,7 +2,10 @@ package io.cyxcloud.machine.log.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.kafka.broker.core.LogState;
 import io.cyxcloud.machine.core.DiskName;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +20,16 @@ class LogLayoutTest {
         assertThat(LogLayout.indispensable(Set.of(M1_D2, M2_D1)))
                 .containsExactlyInAnyOrder(new DiskName(1, 2), new DiskName(2, 1));
         assertThat(LogLayout.indispensable(Set.of(M1_D1, M1_D2, M2_D1))).isEmpty();
+    }
+
+    @Test
+    void writesWaitForTheVotersThatHaveCaughtUp() {
+        Set<Integer> all = Set.of(M1_D1, M1_D2, M2_D1);
+        var partition =
+                new LogState.Partition(0, true, all, Set.of(M1_D1, M2_D1), Set.of(), Set.of());
+        var topic = new LogState.Topic("commands", 2, List.of(partition));
+        assertThat(LogLayout.awaited(new LogState(Map.of(), Set.of(M1_D1, M1_D2), List.of(topic))))
+                .containsExactly(new DiskName(1, 1));
     }
 
     @Test
