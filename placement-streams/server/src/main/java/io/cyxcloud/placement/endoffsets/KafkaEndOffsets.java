@@ -179,7 +179,8 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         try {
             Map<String, List<PartitionInfo>> topics = lookup.listTopics(METADATA_TIMEOUT);
             lastResponseNs = System.nanoTime();
-            liveAddresses = liveAddresses(topics);
+            List<Node> replicas = replicas(topics);
+            liveAddresses = liveAddresses(replicas);
             // Probe even without a waiting reader, to learn a new leader's epoch before the old
             // leader returns.
             for (TopicPartition known : epochs.keySet()) {
@@ -187,6 +188,7 @@ public final class KafkaEndOffsets implements EndOffsetSource {
             }
             batch.forEach(
                     (partition, result) -> forward(find(topics, partition), partition, result));
+            closeFetchersExcept(replicas);
         } catch (RuntimeException | Error e) {
             liveAddresses = "";
             // Keep the thread alive, because its death would go unnoticed.
@@ -250,12 +252,29 @@ public final class KafkaEndOffsets implements EndOffsetSource {
         return fetcher;
     }
 
-    private static String liveAddresses(Map<String, List<PartitionInfo>> topics) {
+    /** Stops the threads of the brokers that have left the log. */
+    private void closeFetchersExcept(List<Node> replicas) {
+        for (Map<Integer, BrokerEndOffsetFetcher> fetchers : List.of(brokers, witnesses)) {
+            fetchers.forEach((id, fetcher) -> {
+                if (replicas.stream().noneMatch(replica -> replica.id() == id)) {
+                    fetchers.remove(id);
+                    fetcher.close();
+                }
+            });
+        }
+    }
+
+    private static List<Node> replicas(Map<String, List<PartitionInfo>> topics) {
         return topics.values().stream()
                 .flatMap(List::stream)
                 .flatMap(info -> Stream.of(info.replicas()))
-                .filter(broker -> !broker.isEmpty()) // a fenced broker has no address
                 .distinct()
+                .toList();
+    }
+
+    private static String liveAddresses(List<Node> replicas) {
+        return replicas.stream()
+                .filter(broker -> !broker.isEmpty()) // a fenced broker has no address
                 .map(broker -> Utils.formatAddress(broker.host(), broker.port()))
                 .collect(Collectors.joining(","));
     }

@@ -64,7 +64,7 @@ class KafkaEndOffsetsTest {
                                             TOPIC,
                                             p,
                                             broker(leaders.get(p)).node(),
-                                            replicas,
+                                            replicasOf(p),
                                             new Node[0]))
                             .toList());
         }
@@ -92,6 +92,11 @@ class KafkaEndOffsetsTest {
 
     private ScriptedBroker broker(int number) {
         return brokers.get(number - 1);
+    }
+
+    /** Unless a test sets the replicas, a partition has only its leader. */
+    private Node[] replicasOf(int partition) {
+        return replicas.length > 0 ? replicas : new Node[] {broker(leaders.get(partition)).node()};
     }
 
     private CompletableFuture<Long> end(int partition) {
@@ -202,6 +207,24 @@ class KafkaEndOffsetsTest {
                                 .containsExactlyInAnyOrder(
                                         leader.host() + ":" + leader.port(),
                                         follower.host() + ":" + follower.port()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void stopsTheThreadOfABrokerThatLeftTheLog(int leader) {
+        leaders.set(0, leader);
+        useThreeReplicas();
+        awaitEnd(0, 100);
+        assertThat(threadNames()).contains("log-ends-3");
+
+        leaders.set(0, 1);
+        replicas = new Node[] {broker(1).node()};
+        await().atMost(SOON).until(() -> !threadNames().contains("log-ends-3"));
+        assertThat(threadNames()).contains("log-ends-1");
+    }
+
+    private static List<String> threadNames() {
+        return Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();
     }
 
     private void useThreeReplicas() {
