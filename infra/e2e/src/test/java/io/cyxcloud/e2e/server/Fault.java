@@ -35,6 +35,7 @@ enum Fault {
             Scope.MACHINE,
             on -> on.failDisk(on.disk()::turnReadOnly, () -> on.crash(on.disk()::remount))),
     SLOW_DISK(Scope.DISK, Injection::slowDisk),
+    SLOW_MACHINE(Scope.NETWORK, Injection::slowMachine),
 
     ISOLATION(Scope.NETWORK, Injection::isolate),
     ONE_WAY_PARTITION(Scope.NETWORK, Injection::blockInbound),
@@ -92,7 +93,7 @@ enum Fault {
     boolean sparesProcess() {
         return switch (this) {
             case PAUSE -> true;
-            case NEW_ADDRESS, SLOW_DISK -> false;
+            case NEW_ADDRESS, SLOW_DISK, SLOW_MACHINE -> false;
             default -> scope != Scope.MACHINE && !restartsAll();
         };
     }

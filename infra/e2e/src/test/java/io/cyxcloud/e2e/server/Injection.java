@@ -148,17 +148,44 @@ record Injection(
 
     /** Makes flushes a hundred times slower than on an SSD, a consumer SSD or a hard disk. */
     void slowDisk() throws Exception {
-        restart(machine, disk::remountWithDelay);
+        slowDown(List.of(disk), List.of(20, 200, 800), this::observe);
+    }
+
+    /** Leaves no disk that is quick enough for the machine's log replica. */
+    void slowMachine() throws Exception {
+        slowDown(
+                machine.images(),
+                List.of(400, 2_000, 20_000),
+                () -> {
+                    cluster.withdraw(machine);
+                    // A disk that is slow enough also counts as hung.
+                    observe("replica of " + machine + " syncs", "failed: " + machine);
+                });
+    }
+
+    private void slowDown(List<DiskImage> images, List<Integer> timesMs, Step whileSlow)
+            throws Exception {
+        restart(
+                machine,
+                () -> {
+                    for (DiskImage image : images) {
+                        image.remountWithDelay();
+                    }
+                });
         // The restart does not count as this fault's outage.
         var _ = cluster.awaitRound("restarted");
         var _ = cluster.load().takeFailedCount();
-        int flushMs = Integer.getInteger("flushMs", List.of(20, 200, 800).get(random.nextInt(3)));
+        int flushMs = Integer.getInteger("flushMs", timesMs.get(random.nextInt(timesMs.size())));
         TestServer.report("a flush takes " + flushMs + " ms");
-        disk.setFlushTime(flushMs);
         try {
-            observe();
+            for (DiskImage image : images) {
+                image.setFlushTime(flushMs);
+            }
+            whileSlow.run();
         } finally {
-            disk.setFlushTime(0);
+            for (DiskImage image : images) {
+                image.setFlushTime(0);
+            }
         }
     }
 

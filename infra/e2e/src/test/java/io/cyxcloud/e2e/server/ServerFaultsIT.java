@@ -37,6 +37,16 @@ class ServerFaultsIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void threeMachinesSurviveOneWhoseOnlyDiskIsSlow(@TempDir Path directory) throws Exception {
+        try (FaultHarness harness = new FaultHarness(directory, "3x1")) {
+            harness.start();
+            harness.inject(Fault.SLOW_MACHINE);
+            harness.finish();
+        }
+    }
+
     /** The keys and labels are still in the page cache, unless the server has synced them. */
     @Test
     @Tag("long")

@@ -5,6 +5,7 @@ import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.PortBlock;
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
@@ -58,6 +59,7 @@ final class DiskMonitor {
     private final Map<Path, String> problems = new ConcurrentSkipListMap<>();
     private final Map<Disk, Mount> mounts = new HashMap<>();
     private volatile List<Disk> healthy = List.of();
+    private volatile SyncTimes logSyncs = SyncTimes.UNKNOWN;
     private long round;
     private long syncedMark;
 
@@ -79,6 +81,10 @@ final class DiskMonitor {
 
     List<Disk> healthy() {
         return healthy;
+    }
+
+    SyncTimes logSyncs() {
+        return logSyncs;
     }
 
     List<String> problems() {
@@ -165,6 +171,13 @@ final class DiskMonitor {
             failure.ifPresent(reason -> remove(bay, reason));
         }
         filled().forEach(bay -> judgePace(bay, log));
+        logSyncs =
+                filled().stream()
+                        .map(Bay::pace)
+                        .filter(WritePace::isAwaited)
+                        .map(WritePace::times)
+                        .max(Comparator.comparingLong(SyncTimes::sustainedMs))
+                        .orElse(SyncTimes.UNKNOWN);
         applyReports();
         if (anyPace(WritePace::isOverdue)) {
             return;
@@ -228,7 +241,8 @@ final class DiskMonitor {
         if (bay.pace().hangs(others, isSole ? SOLE_DISK_ROUNDS : HOST_STALL_ROUNDS)) {
             bay.stall();
             remove(bay, "it does not respond");
-        } else if (isDispensable && bay.pace().isSlow(others)) {
+        } else if (isDispensable
+                && bay.pace().isSlow(others, filled().size() > log.awaited().size())) {
             bay.stall();
             remove(bay, "its writes are far slower than those of the other disks");
             bay.backOff();

@@ -8,6 +8,7 @@ import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -331,7 +332,7 @@ public final class DiskSet implements AutoCloseable {
      * How the log uses the disks.
      *
      * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
-     * @param awaited the disks whose syncs every write to the log waits for
+     * @param awaited the local disks whose syncs every write to the log waits for
      * @param indispensable the disks without which it would stop, however slow they are
      */
     public record LogUse(long writeMark, Set<DiskName> awaited, Set<DiskName> indispensable) {}
@@ -350,6 +351,11 @@ public final class DiskSet implements AutoCloseable {
     public List<Disk> healthy() {
         DiskMonitor active = monitor;
         return active == null ? members : active.healthy();
+    }
+
+    /** Returns the sync times of the slowest disk that the log waits for. Does not block. */
+    public SyncTimes logSyncs() {
+        return monitor().logSyncs();
     }
 
     /** Returns the working disks that hold shards, by number. */

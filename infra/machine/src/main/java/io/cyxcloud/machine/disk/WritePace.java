@@ -1,10 +1,12 @@
 package io.cyxcloud.machine.disk;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Judges a disk by the time that its probes take, compared with the machine's other file systems.
@@ -28,15 +30,6 @@ final class WritePace {
     static final long SLOW_MS = 500;
 
     private static final int SLOW_FACTOR = 50;
-
-    /**
-     * The limit for a disk that every commit of the folds waits for. A commit takes up to ten
-     * syncs, and its transaction is aborted after 5 s, so no request succeeds at twice this time.
-     */
-    static final long AWAITED_SLOW_MS = 250;
-
-    /** Applies to the other disks' slowest syncs, so that a load on all disks removes none. */
-    private static final int AWAITED_SLOW_FACTOR = 5;
 
     private int waitedRounds;
 
@@ -64,8 +57,8 @@ final class WritePace {
     }
 
     /**
-     * Records whether the log waits for the disk in this round. The lower limit applies after a few
-     * such rounds, because the syncs before them may have queued behind a replica's first copy.
+     * Records whether the log waits for the disk in this round. That counts only after a few such
+     * rounds, because the syncs before them may have queued while its replica caught up.
      */
     void onRound(boolean isAwaited) {
         awaitedRounds = isAwaited ? Math.min(SLOW_SYNCS, awaitedRounds + 1) : 0;
@@ -90,28 +83,61 @@ final class WritePace {
                 > (others.stream().anyMatch(WritePace::isQuick) ? HANG_ROUNDS : roundsMax);
     }
 
-    /** Returns whether writes are persistently far slower than on every other disk. */
-    boolean isSlow(List<WritePace> others) {
-        if (others.isEmpty() || !others.stream().allMatch(WritePace::isQuick)) {
-            return false;
-        }
-        long limitMs = others.stream().mapToLong(this::limitMsBeside).max().orElseThrow();
-        LongSummaryStatistics slow =
-                syncsMs.stream()
-                        .mapToLong(ms -> ms)
-                        .takeWhile(ms -> ms >= limitMs)
-                        .summaryStatistics();
-        return slow.getCount() == SLOW_SYNCS
-                || (slow.getCount() > 1 && slow.getSum() >= SLOW_TOTAL_MS);
+    /**
+     * Returns whether writes are persistently far slower than on every other disk.
+     *
+     * @param hasSpare whether another disk can take over a log replica. If not, the disk would stay
+     *     out of service, and its shards are worth more delay
+     */
+    boolean isSlow(List<WritePace> others, boolean hasSpare) {
+        return !others.isEmpty()
+                && others.stream()
+                        .allMatch(other -> other.isQuick() && isSlowBeside(other, hasSpare));
     }
 
-    private long limitMsBeside(WritePace other) {
-        List<Long> recentMs = other.syncsMs.stream().limit(QUICK_SYNCS).toList();
-        long limitMs = Math.max(SLOW_MS, SLOW_FACTOR * Collections.min(recentMs));
-        return awaitedRounds < SLOW_SYNCS
-                ? limitMs
-                : Math.clamp(
-                        AWAITED_SLOW_FACTOR * Collections.max(recentMs), AWAITED_SLOW_MS, limitMs);
+    private boolean isSlowBeside(WritePace other, boolean hasSpare) {
+        long sustainedMs = sustainedMs();
+        return sustainedMs >= Math.max(SLOW_MS, SLOW_FACTOR * Collections.min(other.recentMs()))
+                || (isAwaited()
+                        && times().isSlowBeside(other.times())
+                        && (hasSpare || sustainedMs >= SLOW_MS));
+    }
+
+    boolean isAwaited() {
+        return awaitedRounds == SLOW_SYNCS;
+    }
+
+    SyncTimes times() {
+        return new SyncTimes(
+                sustainedMs(),
+                isOverdue() ? SyncTimes.UNKNOWN.peakMs() : Collections.max(recentMs()));
+    }
+
+    /** A write that is still waiting counts too, and suffices alone once it hangs. */
+    private long sustainedMs() {
+        long waitingMs = TimeUnit.SECONDS.toMillis(Math.max(0, waitedRounds - 1));
+        Deque<Long> withWaiting = new ArrayDeque<>(syncsMs);
+        withWaiting.removeLast();
+        withWaiting.addFirst(waitingMs);
+        return waitedRounds > HANG_ROUNDS
+                ? waitingMs
+                : Math.max(shortestMs(syncsMs), shortestMs(withWaiting));
+    }
+
+    /** Returns the shortest of the newest syncs, of which it takes as few as prove slowness. */
+    private static long shortestMs(Deque<Long> syncsMs) {
+        LongSummaryStatistics newest = new LongSummaryStatistics();
+        for (long elapsedMs : syncsMs) {
+            newest.accept(elapsedMs);
+            if (newest.getCount() > 1 && newest.getSum() >= SLOW_TOTAL_MS) {
+                break;
+            }
+        }
+        return newest.getMin();
+    }
+
+    private List<Long> recentMs() {
+        return syncsMs.stream().limit(QUICK_SYNCS).toList();
     }
 
     boolean isQuick() {

@@ -16,6 +16,7 @@ import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.machine.disk.DiskSet;
 import io.cyxcloud.machine.disk.RosterStore;
+import io.cyxcloud.machine.log.core.BrokerIds;
 import io.cyxcloud.machine.log.core.LogLayout;
 import io.cyxcloud.machine.log.core.SlotPlanner;
 import io.cyxcloud.machine.peer.PeerProbes;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,7 @@ public final class LogReplicas implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().daemon().name("log-replicas").unstarted(this::run);
     private volatile Optional<LogState> latest = Optional.empty();
+    private Set<Integer> awaited = Set.of(); // only for use()
     private volatile BooleanSupplier isExcluded = () -> false;
     private Thread stamper = Thread.ofVirtual().unstarted(() -> {});
     private long stampedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
@@ -167,10 +170,14 @@ public final class LogReplicas implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Reports this machine's vote to the probes, and runs no replica while they exclude it. */
+    /**
+     * Reports this machine's part in the log to the probes, and runs no replica while they exclude
+     * it.
+     */
     public void follow(PeerProbes probes) {
         isExcluded = probes::isExcluded;
         probes.setVote(this::vote);
+        probes.setSyncTimes(disks::logSyncs);
         probes.listen(() -> {
             if (probes.isExcluded()) {
                 // Not left to the thread, which may be waiting for an unreachable broker.
@@ -191,14 +198,19 @@ public final class LogReplicas implements AutoCloseable {
                         .allMatch(log -> servers().allMatch(server -> log.isCaughtUp(server.id())));
     }
 
-    /** Returns what the disks' monitor must know of the log. Does not block. */
+    /** Returns what the disks' monitor must know of the log. For its thread; does not block. */
     public DiskSet.LogUse use() {
+        // An excluded machine runs no replica, but is judged by the disk that it would use again.
+        if (!isExcluded.getAsBoolean()) {
+            Set<Integer> serving = servers().map(ReplicaServer::id).collect(Collectors.toSet());
+            awaited = latest.map(log -> LogLayout.awaited(log, serving, awaited)).orElse(Set.of());
+        }
         return new DiskSet.LogUse(
                 servers()
                         .mapToLong(ReplicaServer::syncMark)
                         .reduce(Long::sum)
                         .orElseGet(System::nanoTime),
-                latest.map(LogLayout::awaited).orElse(Set.of()),
+                awaited.stream().map(BrokerIds::disk).collect(Collectors.toSet()),
                 LogLayout.indispensable(latest.map(LogState::voters).orElse(Set.of())));
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.machine.peer;
 
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.MachineEntry;
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.peer.PeerCall.PortQuery;
 import io.cyxcloud.machine.peer.PeerCall.Probe;
@@ -60,6 +61,7 @@ public final class PeerProbes {
     private volatile boolean lacksQuorum;
     private volatile Supplier<Vote> vote = () -> Vote.NONE;
     private volatile Supplier<WriteShare> share = () -> WriteShare.UNKNOWN;
+    private volatile Supplier<SyncTimes> syncs = () -> SyncTimes.UNKNOWN;
     private volatile Consumer<Integer> onExcluded = _ -> {};
 
     // Guarded by this.
@@ -82,6 +84,11 @@ public final class PeerProbes {
         share = source;
     }
 
+    /** Sets the source of the sync times of this machine's log replica. It must not block. */
+    public void setSyncTimes(Supplier<SyncTimes> source) {
+        syncs = source;
+    }
+
     /** Calls a listener, on a new thread, after each change of {@link #isExcluded}. */
     public void listen(Runnable listener) {
         listeners.add(listener);
@@ -97,7 +104,7 @@ public final class PeerProbes {
         return connectivity.isExcluded();
     }
 
-    /** Returns why the network keeps this machine from serving, if it does. */
+    /** Returns why the network or a slow disk keeps this machine from serving, if it does. */
     public synchronized Optional<String> ownProblem() {
         return connectivity.isExcluded() || connectivity.isCutOff()
                 ? Optional.of(String.join("; ", problems()))
@@ -181,7 +188,7 @@ public final class PeerProbes {
                                                     disk.logSlot() != DiskEntry.NO_LOG_SLOT))
                             .map(MachineEntry::number)
                             .toList();
-            if (tick(peers.keySet(), logHosts, vote.get(), ownShare)) {
+            if (tick(peers.keySet(), logHosts, vote.get(), ownShare, syncs.get())) {
                 listeners.forEach(Thread.ofPlatform().daemon().name("peer-exclusion")::start);
             }
             excluded().forEach(onExcluded);
@@ -195,7 +202,11 @@ public final class PeerProbes {
 
     /** Returns whether this machine has stepped aside or returned. */
     private synchronized boolean tick(
-            Set<Integer> peers, List<Integer> logHosts, Vote ownVote, WriteShare ownShare) {
+            Set<Integer> peers,
+            List<Integer> logHosts,
+            Vote ownVote,
+            WriteShare ownShare,
+            SyncTimes ownSyncs) {
         ByteBuffer datagram = ByteBuffer.allocate(ProbeDatagrams.SIZE_BYTES);
         try {
             for (int i = 0;
@@ -209,7 +220,7 @@ public final class PeerProbes {
             LOG.debug("cannot receive datagrams", e);
         }
         boolean wasExcluded = connectivity.isExcluded();
-        connectivity.tick(peers, ownVote, ownShare);
+        connectivity.tick(peers, ownVote, ownShare, ownSyncs);
         lacksQuorum =
                 !logHosts.isEmpty()
                         && 2 * logHosts.stream().filter(connectivity::isSilent).count()

@@ -10,6 +10,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.process.DirectoryTree;
@@ -452,7 +453,7 @@ class DiskSetTest {
         Bay slow = monitor.filled().getLast();
         for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {
             for (Bay bay : monitor.filled()) {
-                bay.pace().onWritten(true, bay.equals(slow) ? WritePace.AWAITED_SLOW_MS : 1);
+                bay.pace().onWritten(true, bay.equals(slow) ? SyncTimes.SLOW_MS : 1);
             }
             monitor.judgePace(slow, log);
         }

@@ -2,6 +2,7 @@ package io.cyxcloud.machine.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,9 +52,9 @@ class WritePaceTest {
     @Test
     void aBusyHardDiskIsNotSlowBesideSsdsOrOtherHardDisks() {
         for (int otherMs : new int[] {0, 8, 50, 450}) {
-            assertThat(synced(99, 450).isSlow(List.of(synced(9, otherMs)))).isFalse();
+            assertThat(synced(99, 450).isSlow(List.of(synced(9, otherMs)), true)).isFalse();
         }
-        assertThat(synced(99, 2_000).isSlow(List.of(synced(9, 600)))).isFalse();
+        assertThat(synced(99, 2_000).isSlow(List.of(synced(9, 600)), true)).isFalse();
     }
 
     @Test
@@ -61,18 +62,45 @@ class WritePaceTest {
         // Btrfs with a flush of 200 ms: a sync takes two flushes, and some queue behind a third.
         WritePace btrfs = awaited(620, 423, 632, 437, 655);
         for (int otherMs : new int[] {0, 8, 50, 80}) {
-            assertThat(btrfs.isSlow(List.of(synced(9, otherMs)))).isTrue();
+            assertThat(btrfs.isSlow(List.of(synced(9, otherMs)), true)).isTrue();
         }
-        assertThat(awaited(249, 249, 249, 249, 249).isSlow(List.of(synced(9, 0)))).isFalse();
-        assertThat(awaited(900, 900, 20, 900, 900).isSlow(List.of(synced(9, 0)))).isFalse();
+        assertThat(awaited(249, 249, 249, 249, 249).isSlow(List.of(synced(9, 0)), true)).isFalse();
+        assertThat(awaited(900, 900, 20, 900, 900).isSlow(List.of(synced(9, 0)), true)).isFalse();
+    }
+
+    @Test
+    void aDiskOfTheLogStaysLongerIfNoOtherCanTakeItsReplica() {
+        List<WritePace> others = List.of(synced(9, 50));
+        assertThat(awaited(499, 499, 499, 499, 499).isSlow(others, false)).isFalse();
+        assertThat(awaited(500, 500, 500, 500, 500).isSlow(others, false)).isTrue();
+    }
+
+    @Test
+    void aDiskThatHangsMakesNoOtherLookSlow() {
+        assertThat(synced(9, 900).times().isSlowBeside(waiting(1).times())).isTrue();
+        assertThat(synced(9, 900).times().isSlowBeside(waiting(2).times())).isFalse();
+    }
+
+    @Test
+    void aSyncCountsBeforeItReturns() {
+        SyncTimes quick = synced(9, 8).times();
+        assertThat(waiting(4).times().isSlowBeside(quick)).isFalse();
+        assertThat(waiting(5).times().isSlowBeside(quick)).isTrue();
+
+        WritePace crawling = synced(1, 4_000);
+        crawling.onWaiting();
+        assertThat(crawling.times().isSlowBeside(quick)).isFalse();
+        crawling.onWaiting();
+        assertThat(crawling.times().isSlowBeside(quick)).isTrue();
     }
 
     @Test
     void aDiskOfTheLogIsNotSlowWhileAnotherIsBusyToo() {
         WritePace busy = awaited(16, 300, 16);
-        assertThat(awaited(700, 700, 700, 700, 700).isSlow(List.of(synced(9, 8), busy))).isFalse();
+        assertThat(awaited(700, 700, 700, 700, 700).isSlow(List.of(synced(9, 8), busy), true))
+                .isFalse();
         // The limit for a disk without the log still applies.
-        assertThat(awaited(800, 800, 800, 800, 800).isSlow(List.of(busy))).isTrue();
+        assertThat(awaited(800, 800, 800, 800, 800).isSlow(List.of(busy), true)).isTrue();
     }
 
     @Test
@@ -80,13 +108,13 @@ class WritePaceTest {
         List<WritePace> others = List.of(synced(9, 8));
         WritePace pace = synced(99, 400);
         for (int round = 0; round < WritePace.SLOW_SYNCS; round++) {
-            assertThat(pace.isSlow(others)).isFalse();
+            assertThat(pace.isSlow(others, true)).isFalse();
             pace.onWritten(true, 400);
             pace.onRound(true);
         }
-        assertThat(pace.isSlow(others)).isTrue();
+        assertThat(pace.isSlow(others, true)).isTrue();
         pace.onRound(false);
-        assertThat(pace.isSlow(others)).isFalse();
+        assertThat(pace.isSlow(others, true)).isFalse();
     }
 
     @Test
@@ -94,7 +122,7 @@ class WritePaceTest {
         WritePace paused = waiting(9);
         for (long elapsedMs : new long[] {9_000, 200, 50, 50}) {
             paused.onWritten(true, elapsedMs);
-            assertThat(paused.isSlow(List.of(synced(9, 0)))).isFalse();
+            assertThat(paused.isSlow(List.of(synced(9, 0)), true)).isFalse();
         }
         assertThat(paused.isQuick()).isTrue();
     }
@@ -102,28 +130,28 @@ class WritePaceTest {
     @Test
     void aSlowerDiskIsNotFoundLater() {
         List<WritePace> others = List.of(synced(9, 8));
-        assertThat(synced(3, 1_200).isSlow(others)).isTrue();
-        assertThat(synced(2, 2_400).isSlow(others)).isTrue();
-        assertThat(synced(1, 3_900).isSlow(others)).isFalse();
+        assertThat(synced(3, 1_200).isSlow(others, true)).isTrue();
+        assertThat(synced(2, 2_400).isSlow(others, true)).isTrue();
+        assertThat(synced(1, 3_900).isSlow(others, true)).isFalse();
     }
 
     @Test
     void slowSyncsOfDifferentLengthsAddUp() {
         WritePace queued = synced(1, 800);
         queued.onWritten(true, 3_200);
-        assertThat(queued.isSlow(List.of(synced(9, 8)))).isTrue();
+        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isTrue();
 
         queued.onWritten(true, 8);
         queued.onWritten(true, 3_200);
-        assertThat(queued.isSlow(List.of(synced(9, 8)))).isFalse();
+        assertThat(queued.isSlow(List.of(synced(9, 8)), true)).isFalse();
     }
 
     @Test
     void aDiskIsSlowOnlyIfItStaysFarBehindAllOthers() {
-        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)))).isTrue();
-        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)))).isFalse();
-        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)))).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)))).isFalse();
-        assertThat(synced(9, 800).isSlow(List.of())).isFalse();
+        assertThat(synced(5, 800).isSlow(List.of(synced(9, 8)), true)).isTrue();
+        assertThat(synced(4, 800).isSlow(List.of(synced(9, 8)), true)).isFalse();
+        assertThat(synced(9, 100).isSlow(List.of(synced(9, 1)), true)).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of(synced(9, 8), synced(9, 90)), true)).isFalse();
+        assertThat(synced(9, 800).isSlow(List.of(), true)).isFalse();
     }
 }

@@ -152,9 +152,17 @@ public final class LogLayout {
                 && machineCount(voters) == voters.size();
     }
 
-    /** Returns the disks of the voters that have caught up, which every write waits for. */
-    public static Set<DiskName> awaited(LogState log) {
-        return log.voters().stream().filter(log::isCaughtUp).map(BrokerIds::disk).collect(toSet());
+    /**
+     * Returns the serving voters that writes wait for. One that has caught up stays among them if
+     * it falls behind, because writes wait for it again each time that it is back in sync.
+     *
+     * @param before the previous result
+     */
+    public static Set<Integer> awaited(LogState log, Set<Integer> serving, Set<Integer> before) {
+        return serving.stream()
+                .filter(log.voters()::contains)
+                .filter(id -> before.contains(id) || log.isCaughtUp(id))
+                .collect(toSet());
     }
 
     /** Returns the disks whose loss would leave these voters without a quorum. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer.core;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.machine.peer.core.LinkReport.Vote;
 import io.cyxcloud.machine.peer.core.LinkReport.WriteShare;
 import java.util.ArrayList;
@@ -13,9 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether this machine steps aside, so that a fully connected majority can serve. Only
- * availability depends on it: to the others, an excluded machine is a stopped one whose shards may
- * still be readable.
+ * Decides whether this machine steps aside, so that a fully connected majority can serve, and no
+ * slow disk delays its log. Only availability depends on it: to the others, an excluded machine is
+ * a stopped one whose shards may still be readable.
  *
  * <p>Time is the number of calls to {@link #tick}, so it stands still while this process does not
  * run. Not thread-safe.
@@ -69,6 +70,7 @@ public final class Connectivity {
     private final Map<Integer, Relayed> reports = new TreeMap<>();
     private Vote vote = Vote.NONE;
     private WriteShare share = WriteShare.UNKNOWN;
+    private SyncTimes syncs = SyncTimes.UNKNOWN;
     private Position position = Position.NO_MAJORITY;
     private long positionTicks;
     private long contactTicks;
@@ -110,11 +112,12 @@ public final class Connectivity {
     }
 
     /** Advances the time and decides, given the numbers of the other members. */
-    public void tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare) {
+    public void tick(Set<Integer> peers, Vote ownVote, WriteShare ownShare, SyncTimes ownSyncs) {
         boolean isStarting = startingTicksLeft > 0 && ownVote == Vote.NONE && !isExcluded;
         startingTicksLeft = isStarting ? startingTicksLeft - 1 : 0;
         vote = isStarting ? Vote.FOLLOWER : ownVote;
         share = ownShare;
+        syncs = ownSyncs;
         links.keySet().retainAll(peers);
         peers.forEach(peer -> links.computeIfAbsent(peer, _ -> new LinkHistory()).tick());
         reports.keySet().retainAll(peers);
@@ -166,7 +169,7 @@ public final class Connectivity {
                 && links.values().stream().allMatch(LinkHistory::isSilent);
     }
 
-    /** Describes the unreachable machines, the failed links and the excluded machines. */
+    /** Describes the unreachable machines, the failed links, the slow and the excluded machines. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
         links.forEach((peer, link) -> {
@@ -221,6 +224,7 @@ public final class Connectivity {
                         self,
                         vote,
                         share,
+                        syncs,
                         peers(LinkHistory::isSilent),
                         blockedPorts,
                         peers(LinkHistory::isLossy),

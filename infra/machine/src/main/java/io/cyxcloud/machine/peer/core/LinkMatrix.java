@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer.core;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.machine.peer.core.LinkReport.Vote;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Who reaches whom, among the machines with a recent report. Immutable. */
@@ -16,16 +18,25 @@ final class LinkMatrix {
 
     private final List<LinkReport> reports;
     private final boolean isLossSevere;
+    private final List<LinkReport> slow;
 
     LinkMatrix(List<LinkReport> reports) {
         this.reports = List.copyOf(reports);
         // The links of a lossy machine must fail together, or the first would blame its other end.
         this.isLossSevere = reports.stream().anyMatch(LinkReport::isLossSevere);
+        this.slow = reports.stream().filter(one -> isSlow(one, reports)).toList();
+    }
+
+    /** Returns whether a machine's log replica is far slower than a quorum of the others. */
+    private static boolean isSlow(LinkReport one, List<LinkReport> all) {
+        Predicate<SyncTimes> isQuicker =
+                one.isExcluded() ? one.syncs()::staysSlowBeside : one.syncs()::isSlowBeside;
+        return all.stream().map(LinkReport::syncs).filter(isQuicker).count() >= QUORUM;
     }
 
     /**
      * Chooses a fully connected majority of the members that has the log's quorum. It prefers one
-     * that can write shards, even over lossy links.
+     * that can write shards, even over lossy links or with a slow machine.
      *
      * @return machine numbers; empty if none is found
      */
@@ -70,7 +81,7 @@ final class LinkMatrix {
         return Optional.empty();
     }
 
-    /** Describes the failed links and the excluded machines. */
+    /** Describes the failed links, and the slow and the excluded machines. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (LinkReport one : reports) {
@@ -89,9 +100,13 @@ final class LinkMatrix {
                                     .formatted(one.machine(), other.machine(), state));
                 }
             }
-            if (one.isExcluded()) {
+            if (slow.contains(one)) {
                 problems.add(
-                        "machine m" + one.machine() + " is excluded until its links are stable");
+                        "the disk with the log replica of m%d syncs far more slowly than those of the other machines"
+                                .formatted(one.machine()));
+            }
+            if (one.isExcluded()) {
+                problems.add("machine m" + one.machine() + " is excluded until it is stable");
             }
         }
         return problems;
@@ -105,8 +120,12 @@ final class LinkMatrix {
         return reports.stream().anyMatch(other -> other.blockedPorts().containsKey(one.machine()));
     }
 
+    /** The links of a slow machine count as failed, since every write would wait for it. */
     private boolean isFailed(LinkReport one, LinkReport other) {
-        return isBroken(one, other) || isLossy(one, other);
+        return isBroken(one, other)
+                || isLossy(one, other)
+                || slow.contains(one)
+                || slow.contains(other);
     }
 
     private boolean isLossy(LinkReport one, LinkReport other) {

@@ -1,11 +1,13 @@
 package io.cyxcloud.machine.peer.core;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * What one machine observes about its links. All sets hold machine numbers.
  *
+ * @param syncs the times of the disk with its log replica
  * @param silent the machines with which calls fail in either direction, now or repeatedly
  * @param blockedPorts for each machine that responds to probes, a port that cannot be reached
  * @param lossy the machines from which some packets are lost
@@ -16,6 +18,7 @@ public record LinkReport(
         int machine,
         Vote vote,
         WriteShare share,
+        SyncTimes syncs,
         Set<Integer> silent,
         Map<Integer, Integer> blockedPorts,
         Set<Integer> lossy,

@@ -23,13 +23,15 @@ class LogLayoutTest {
     }
 
     @Test
-    void writesWaitForTheVotersThatHaveCaughtUp() {
+    void writesWaitForTheVotersThatHaveCaughtUpOnce() {
         Set<Integer> all = Set.of(M1_D1, M1_D2, M2_D1);
         var partition =
                 new LogState.Partition(0, true, all, Set.of(M1_D1, M2_D1), Set.of(), Set.of());
         var topic = new LogState.Topic("commands", 2, List.of(partition));
-        assertThat(LogLayout.awaited(new LogState(Map.of(), Set.of(M1_D1, M1_D2), List.of(topic))))
-                .containsExactly(new DiskName(1, 1));
+        var log = new LogState(Map.of(), Set.of(M1_D1, M1_D2), List.of(topic));
+        assertThat(LogLayout.awaited(log, all, Set.of())).containsExactly(M1_D1);
+        assertThat(LogLayout.awaited(log, all, all)).containsExactlyInAnyOrder(M1_D1, M1_D2);
+        assertThat(LogLayout.awaited(log, Set.of(), all)).isEmpty();
     }
 
     @Test

@@ -2,13 +2,16 @@ package io.cyxcloud.machine.peer.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.machine.peer.core.LinkReport.Vote;
 import io.cyxcloud.machine.peer.core.LinkReport.WriteShare;
 import io.cyxcloud.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
@@ -21,12 +24,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs machines on a simulated network. Their ticks and probes interleave in a seeded order. */
 class ConnectivityTest {
+    private static final SyncTimes QUICK = new SyncTimes(8, 30);
+    private static final SyncTimes SLOW = new SyncTimes(400, 800);
 
     private final Random random = new Random(Seeds.next());
     private final List<Connectivity> machines = new ArrayList<>();
     private final List<Runnable> steps = new ArrayList<>();
     private final Set<Integer> paused = new HashSet<>();
     private final Set<Integer> voters = new HashSet<>(Set.of(1, 2, 3));
+    private final Map<Integer, SyncTimes> syncs = new HashMap<>();
     private BiPredicate<Integer, Integer> blocksCall = (_, _) -> false;
     private BiPredicate<Integer, Integer> dropsDatagram = (_, _) -> false;
     private BiPredicate<Integer, Integer> blocksPort = (_, _) -> false;
@@ -58,7 +64,7 @@ class ConnectivityTest {
                         assertThat(one.problems())
                                 .containsExactly(
                                         "the link between m2 and m3 has failed",
-                                        "machine m2 is excluded until its links are stable"));
+                                        "machine m2 is excluded until it is stable"));
         assertThat(machines).allSatisfy(one -> assertThat(one.excluded()).containsExactly(2));
         paused.add(3);
         assertThat(run(8)).containsExactly(2);
@@ -143,6 +149,53 @@ class ConnectivityTest {
         blocksPort = (from, _) -> from == 1 && round % 20 < 12; // lost attempts to connect
         assertThat(run(60)).containsExactly(1);
         assertThat(machines).noneMatch(Connectivity::isExcluded);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1", "3, 3", "5, 2"})
+    void aMachineWithASlowLogDiskStepsAsideUntilItIsQuick(int count, int victim) {
+        start(count);
+        syncs.put(victim, SLOW);
+        assertThat(run(3)).containsExactly(victim);
+
+        syncs.put(victim, new SyncTimes(200, 200)); // without a replica, its syncs do not queue
+        syncs.put(victim % 3 + 1, new SyncTimes(8, 400));
+        assertThat(run(120)).isEmpty();
+        assertThat(machines)
+                .allSatisfy(one ->
+                        assertThat(one.problems())
+                                .containsExactly(
+                                        "the disk with the log replica of m%d syncs far more slowly than those of the other machines"
+                                                .formatted(victim),
+                                        "machine m%d is excluded until it is stable"
+                                                .formatted(victim)));
+
+        syncs.clear();
+        assertThat(run(15)).containsExactly(victim);
+    }
+
+    @Test
+    void aSlowMachineServesWhileItIsNeeded() {
+        start(3);
+        syncs.put(1, SLOW);
+        assertThat(run(60)).containsExactly(1);
+        lackingDisk = Set.of(2);
+        assertThat(run(60)).as("for a write quorum").containsExactly(1);
+        lackingDisk = Set.of();
+        assertThat(run(60)).containsExactly(1);
+        paused.add(3);
+        assertThat(run(8)).as("for the log").containsExactly(1);
+        assertThat(run(60)).isEmpty();
+    }
+
+    @Test
+    void aMachineIsSlowOnlyBesideTwoQuickOnes() {
+        start(3);
+        syncs.put(1, SLOW);
+        for (SyncTimes other : List.of(SLOW, new SyncTimes(8, 100), SyncTimes.UNKNOWN)) {
+            syncs.put(2, other);
+            assertThat(run(30)).isEmpty();
+        }
     }
 
     @Test
@@ -240,7 +293,9 @@ class ConnectivityTest {
                     .tick(
                             peers,
                             votes ? vote : Vote.NONE,
-                            new WriteShare(lackingDisk.contains(number) ? 1 : 2, 4));
+                            new WriteShare(lackingDisk.contains(number) ? 1 : 2, 4),
+                            syncs.getOrDefault(
+                                    number, voters.contains(number) ? QUICK : SyncTimes.UNKNOWN));
         }
     }
 
