@@ -145,7 +145,7 @@ public final class LogReplicas implements AutoCloseable {
      */
     public Optional<String> pending() {
         if (isExcluded.getAsBoolean()) {
-            return Optional.of("this machine is excluded until its links to the others are stable");
+            return Optional.of("this machine is excluded until it is stable");
         }
         List<Replica> all = replicas.all();
         int quota = LogLayout.quota(roster.current(), roster.identity().number());

@@ -100,9 +100,9 @@ final class LinkMatrix {
                                     .formatted(one.machine(), other.machine(), state));
                 }
             }
-            if (slow.contains(one)) {
+            if (slow.contains(one) || one.syncs().sustainedMs() >= SyncTimes.SLOW_MS) {
                 problems.add(
-                        "the disk with the log replica of m%d syncs far more slowly than those of the other machines"
+                        "the disk with the log replica of m%d syncs too slowly. Check it, and replace it if that lasts"
                                 .formatted(one.machine()));
             }
             if (one.isExcluded()) {

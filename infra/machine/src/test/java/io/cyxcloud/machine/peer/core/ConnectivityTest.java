@@ -165,7 +165,7 @@ class ConnectivityTest {
                 .allSatisfy(one ->
                         assertThat(one.problems())
                                 .containsExactly(
-                                        "the disk with the log replica of m%d syncs far more slowly than those of the other machines"
+                                        "the disk with the log replica of m%d syncs too slowly. Check it, and replace it if that lasts"
                                                 .formatted(victim),
                                         "machine m%d is excluded until it is stable"
                                                 .formatted(victim)));
@@ -195,6 +195,7 @@ class ConnectivityTest {
         for (SyncTimes other : List.of(SLOW, new SyncTimes(8, 100), SyncTimes.UNKNOWN)) {
             syncs.put(2, other);
             assertThat(run(30)).isEmpty();
+            assertThat(machine(3).problems()).first().asString().contains("m1 syncs too slowly");
         }
     }
 
