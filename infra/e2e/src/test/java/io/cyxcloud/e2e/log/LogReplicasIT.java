@@ -191,6 +191,33 @@ class LogReplicasIT {
         }
     }
 
+    @Test
+    void aDiskThatTheLogHasLeftReturnsWithANewReplica() throws Exception {
+        roster.set(Roster.of(UUID.randomUUID(), entry(1)));
+        StableNames.install(roster::get, 0, "");
+        start(1, false, "a", "b", "c");
+        createTopics();
+        Thread writer = Thread.ofPlatform().daemon().start(this::write);
+        String onAll = "3 of 3 replicas in sync on m1-d1, m1-d2, m1-d3";
+        awaitLog("three disks", onAll);
+        Disk away = requireNonNull(machines.get(1)).disks().healthy().getLast();
+        stop(1);
+        start(1, false, "a", "b");
+        await().atMost(WAIT_MAX).until(() -> !away.holdsLog(roster.get()));
+        stop(1);
+
+        Path change = Files.createFile(away.log().resolve("changed"));
+        assertThat(ForcedQuorum.voters(roster.get(), List.of(away))).isEmpty();
+        start(1, false, "a", "b", "c");
+        awaitLog("the disk is back", onAll);
+        assertThat(change).doesNotExist();
+        assertThat(away.holdsLog(roster.get())).isTrue();
+
+        writing = false;
+        assertThat(writer.join(WAIT_MAX)).isTrue();
+        assertThat(readAll()).isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+    }
+
     /** The replicas must then survive every later step with this partition. */
     private void startAtHighOffset() throws Exception {
         KafkaAccess access = BrokerLink.access(kafka());

@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param path the absolute path at which the disk was last seen
  * @param mountPoint where its file system was mounted at that time
  * @param logSlot the {@link PortBlock} slot of its log replica, or {@link #NO_LOG_SLOT}
+ * @param hasStaleLog whether its log directory predates that slot, and has yet to be replaced
  * @param logStamp a counter that its log replica has stored; a lower one there reveals a rollback
  * @param metadataOnly whether it was formatted as a metadata directory, which stores no shards
  * @param secretId names the cluster secret that encrypts its keys; empty if none is known to
@@ -27,6 +28,7 @@ public record DiskEntry(
         String path,
         String mountPoint,
         int logSlot,
+        boolean hasStaleLog,
         long logStamp,
         boolean metadataOnly,
         String secretId,
@@ -65,6 +67,7 @@ public record DiskEntry(
                 path,
                 mountPoint,
                 logSlot,
+                false,
                 logStamp,
                 metadataOnly,
                 "",
@@ -80,6 +83,7 @@ public record DiskEntry(
                 path,
                 mountPoint,
                 logSlot,
+                hasStaleLog,
                 logStamp,
                 metadataOnly,
                 next,
@@ -98,13 +102,26 @@ public record DiskEntry(
                         path,
                         mountPoint,
                         logSlot,
+                        hasStaleLog,
                         logStamp,
                         metadataOnly,
                         secretId,
                         exposed);
     }
 
+    /**
+     * Returns whether its log directory may be used. Any other could have been changed while the
+     * disk was away, because the log has only checksums.
+     */
+    public boolean holdsLog() {
+        return logSlot != NO_LOG_SLOT && !hasStaleLog;
+    }
+
     public DiskEntry withLogSlot(int slot) {
+        return withLogSlot(slot, false);
+    }
+
+    public DiskEntry withLogSlot(int slot, boolean isStale) {
         return new DiskEntry(
                 number,
                 id,
@@ -113,6 +130,7 @@ public record DiskEntry(
                 path,
                 mountPoint,
                 slot,
+                isStale,
                 logStamp,
                 metadataOnly,
                 secretId,
@@ -129,6 +147,7 @@ public record DiskEntry(
                 path,
                 mountPoint,
                 logSlot,
+                hasStaleLog,
                 Math.max(logStamp, stamp),
                 metadataOnly,
                 secretId,
@@ -144,6 +163,7 @@ public record DiskEntry(
                 newPath,
                 newMountPoint,
                 logSlot,
+                hasStaleLog,
                 logStamp,
                 metadataOnly,
                 secretId,

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * changes something.
  *
  * @param address the current IP address
+ * @param stateDisk the number of the disk that holds the state stores; 0 if none has yet
  * @param disks ordered by number, including the retired ones
  */
 public record MachineEntry(
@@ -30,6 +31,7 @@ public record MachineEntry(
         String address,
         PortBlock ports,
         int s3Port,
+        int stateDisk,
         List<DiskEntry> disks) {
     /** Ties are broken by content, so that all machines choose the same entry. */
     private static final Comparator<MachineEntry> BY_VERSION =
@@ -37,6 +39,7 @@ public record MachineEntry(
                     .thenComparing(MachineEntry::address)
                     .thenComparingInt(entry -> entry.ports().first())
                     .thenComparingInt(MachineEntry::s3Port)
+                    .thenComparingInt(MachineEntry::stateDisk)
                     .thenComparing(entry -> entry.disks().toString());
 
     private static final Comparator<MachineEntry> BY_STATE =
@@ -60,7 +63,7 @@ public record MachineEntry(
     public static MachineEntry of(
             int number, UUID id, String address, PortBlock ports, int s3Port) {
         return new MachineEntry(
-                number, id, 1, MachineState.ACTIVE, 1, address, ports, s3Port, List.of());
+                number, id, 1, MachineState.ACTIVE, 1, address, ports, s3Port, 0, List.of());
     }
 
     /** Returns the machine's name, as in {@code m1}. */
@@ -125,15 +128,28 @@ public record MachineEntry(
         return state == next || state == MachineState.REMOVED
                 ? this
                 : new MachineEntry(
-                        number, id, version, next, stateVersion + 1, address, ports, s3Port, disks);
+                        number,
+                        id,
+                        version,
+                        next,
+                        stateVersion + 1,
+                        address,
+                        ports,
+                        s3Port,
+                        stateDisk,
+                        disks);
     }
 
     public MachineEntry withAddress(String newAddress) {
-        return changed(newAddress, s3Port, disks);
+        return changed(newAddress, s3Port, stateDisk, disks);
     }
 
     public MachineEntry withS3Port(int newS3Port) {
-        return changed(address, newS3Port, disks);
+        return changed(address, newS3Port, stateDisk, disks);
+    }
+
+    public MachineEntry withStateDisk(int diskNumber) {
+        return changed(address, s3Port, diskNumber, disks);
     }
 
     /** Adds a disk, or replaces the one with its number. */
@@ -144,7 +160,7 @@ public record MachineEntry(
                                 Stream.of(disk))
                         .sorted(Comparator.comparingInt(DiskEntry::number))
                         .toList();
-        return changed(address, s3Port, all);
+        return changed(address, s3Port, stateDisk, all);
     }
 
     /** Changes a disk, if the machine has one with this number. */
@@ -188,12 +204,17 @@ public record MachineEntry(
                 newer.address,
                 newer.ports,
                 newer.s3Port,
+                newer.stateDisk,
                 List.copyOf(all.values()));
     }
 
-    private MachineEntry changed(String newAddress, int newS3Port, List<DiskEntry> newDisks) {
-        boolean same = newAddress.equals(address) && newS3Port == s3Port && newDisks.equals(disks);
-
+    private MachineEntry changed(
+            String newAddress, int newS3Port, int newStateDisk, List<DiskEntry> newDisks) {
+        boolean same =
+                newAddress.equals(address)
+                        && newS3Port == s3Port
+                        && newStateDisk == stateDisk
+                        && newDisks.equals(disks);
         return same
                 ? this
                 : new MachineEntry(
@@ -205,6 +226,7 @@ public record MachineEntry(
                         newAddress,
                         ports,
                         newS3Port,
+                        newStateDisk,
                         newDisks);
     }
 }

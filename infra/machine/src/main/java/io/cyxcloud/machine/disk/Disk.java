@@ -87,6 +87,11 @@ public record Disk(Path root, DiskLabel label) {
                 .isPresent();
     }
 
+    /** Returns whether a roster allows the use of its {@link #log} directory. */
+    public boolean holdsLog(Roster roster) {
+        return entryIn(roster).filter(DiskEntry::holdsLog).isPresent();
+    }
+
     public DiskName name() {
         return label.name();
     }

@@ -22,6 +22,7 @@ import io.cyxcloud.machine.log.core.SlotPlanner;
 import io.cyxcloud.machine.peer.PeerProbes;
 import io.cyxcloud.machine.peer.core.LinkReport.Vote;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -384,7 +385,7 @@ public final class LogReplicas implements AutoCloseable {
                         log);
         try {
             if (!plan.changes().isEmpty()) {
-                roster.updateSelf(self -> withSlots(self, plan.changes()));
+                recordSlots(plan);
             }
         } catch (IOException e) {
             // The present replicas must run even if all disks are full.
@@ -403,12 +404,24 @@ public final class LogReplicas implements AutoCloseable {
         return closed.getCount() > 0 && replicas.follow(roster.self(), working, nowMs);
     }
 
-    private static MachineEntry withSlots(MachineEntry machine, Map<Integer, Integer> slots) {
-        MachineEntry next = machine;
-        for (Map.Entry<Integer, Integer> slot : slots.entrySet()) {
-            next = next.withDisk(slot.getKey(), disk -> disk.withLogSlot(slot.getValue()));
-        }
-        return next;
+    private void recordSlots(SlotPlanner.Plan plan) throws IOException {
+        Set<Integer> stale = ConcurrentHashMap.newKeySet();
+        stale.addAll(plan.joining());
+        disks.writeToAll(disk -> {
+            if (stale.contains(disk.number()) && Files.notExists(disk.log())) {
+                stale.remove(disk.number());
+            }
+        });
+        roster.updateSelf(self -> {
+            MachineEntry next = self;
+            for (Map.Entry<Integer, Integer> slot : plan.changes().entrySet()) {
+                boolean isStale = stale.contains(slot.getKey());
+                next =
+                        next.withDisk(
+                                slot.getKey(), one -> one.withLogSlot(slot.getValue(), isStale));
+            }
+            return next;
+        });
     }
 
     private Replica newReplica(Disk disk, int slot) {
@@ -425,8 +438,7 @@ public final class LogReplicas implements AutoCloseable {
                         new Address(self.address(), ports.logExternal(slot)),
                         LogAddresses.controllers(roster.current()),
                         tls);
-        return new Replica(
-                disk, slot, setting, this::newAdmin, roster::current, sources, changes::release);
+        return new Replica(disk, slot, setting, this::newAdmin, roster, sources, changes::release);
     }
 
     private void deleteDirectory(Disk disk) throws IOException {

@@ -35,7 +35,7 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
     private final Roster roster;
 
     /**
-     * Asks every disk that has a log slot, and blocks until each has responded or failed.
+     * Asks every disk that holds the log, and blocks until each has responded or failed.
      *
      * @param isNew whether the starting replica has never run
      */
@@ -49,7 +49,7 @@ final class OtherReplicas implements ReplicaRecovery.Quorum {
         this.roster = roster;
         for (MachineEntry machine : roster.members()) {
             machine.memberDisks().stream()
-                    .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT)
+                    .filter(DiskEntry::holdsLog)
                     .forEach(disk -> expected.put(machine.nameOf(disk), disk));
         }
         expected.remove(self);

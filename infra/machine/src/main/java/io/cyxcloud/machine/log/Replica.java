@@ -5,8 +5,8 @@ import io.cyxcloud.kafka.broker.ReplicaServer;
 import io.cyxcloud.kafka.broker.ReplicaSetting;
 import io.cyxcloud.kafka.recovery.ReplicaSource;
 import io.cyxcloud.machine.core.DiskName;
-import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.machine.log.core.BrokerIds;
 import io.cyxcloud.machine.log.core.LogLayout;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class Replica implements ReplicaServer.Owner {
     private final int slot;
     private final ReplicaSetting setting;
     private final Supplier<LogAdmin> admins;
-    private final Supplier<Roster> roster;
+    private final RosterStore roster;
     private final Runnable onChange;
     private final Thread starter;
     private final ReplicaCheck check;
@@ -61,7 +61,7 @@ final class Replica implements ReplicaServer.Owner {
             int slot,
             ReplicaSetting setting,
             Supplier<LogAdmin> admins,
-            Supplier<Roster> roster,
+            RosterStore roster,
             Function<DiskName, ReplicaSource> sources,
             Runnable onChange) {
         this.disk = disk;
@@ -70,7 +70,7 @@ final class Replica implements ReplicaServer.Owner {
         this.admins = admins;
         this.roster = roster;
         this.onChange = onChange;
-        this.check = new ReplicaCheck(disk, roster, sources, stopRequested);
+        this.check = new ReplicaCheck(disk, roster::current, sources, stopRequested);
         this.starter =
                 thread("start").group(new ThreadGroup("log-" + disk.name())).unstarted(this::run);
     }
@@ -177,7 +177,7 @@ final class Replica implements ReplicaServer.Owner {
 
     @Override
     public List<Integer> assignment(List<Integer> voters, int partition) {
-        return LogLayout.assignment(voters, partition, roster.get());
+        return LogLayout.assignment(voters, partition, roster.current());
     }
 
     @Override
@@ -186,14 +186,16 @@ final class Replica implements ReplicaServer.Owner {
     }
 
     private long recordedStamp() {
-        return LogStamps.recorded(roster.get(), disk);
+        return LogStamps.recorded(roster.current(), disk);
     }
 
     private void run() {
         try {
-            ForeignReplicas.setAside(disk, roster.get());
+            ForeignReplicas.setAside(disk, roster.current());
             BrokerDirectory directory = new BrokerDirectory(disk.log());
-            if (!directory.hasDamagedIdentity() && directory.nodeId().isEmpty()) {
+            if (!disk.holdsLog(roster.current())) {
+                join(directory, true);
+            } else if (!directory.hasDamagedIdentity() && directory.nodeId().isEmpty()) {
                 join(directory, false);
             } else if (!check.repair()) {
                 join(directory, true);
@@ -224,7 +226,7 @@ final class Replica implements ReplicaServer.Owner {
                     continue; // old records are better than none
                 }
                 LogAdmin.Members members = admin.members();
-                if (!members.clusterId().equals(roster.get().log().kafkaClusterId())) {
+                if (!members.clusterId().equals(roster.current().log().kafkaClusterId())) {
                     continue; // this machine or the responding one has yet to learn of a new log
                 }
                 int id =
@@ -233,9 +235,12 @@ final class Replica implements ReplicaServer.Owner {
                                         () -> new IOException("all of its broker ids are in use"));
                 if (!isStopping()) {
                     LogDirectories.requirePresent(disk);
-                    ForeignReplicas.discard(disk, roster.get());
+                    ForeignReplicas.discard(disk, roster.current());
                     directory.formatObserver(members.clusterId(), id);
                     LogStamps.write(disk, recordedStamp());
+                    roster.updateSelf(self ->
+                            self.withDisk(
+                                    disk.number(), one -> one.withLogSlot(one.logSlot(), false)));
                 }
                 return;
             } catch (ExecutionException e) {

@@ -96,8 +96,8 @@ final class PeerReplicas {
                 local.roster()
                         .machine(local.number())
                         .flatMap(self -> self.disk(number))
-                        .filter(disk -> disk.state().isWorking())
-                        .orElseThrow(() -> new IOException(name + " is out of service"));
+                        .filter(disk -> disk.state().isWorking() && disk.holdsLog())
+                        .orElseThrow(() -> new IOException(name + " has no replica in service"));
         FutureTask<R> task =
                 new FutureTask<>(() -> {
                     Disk disk =

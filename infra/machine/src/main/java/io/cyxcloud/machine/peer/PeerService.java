@@ -205,7 +205,7 @@ public final class PeerService implements AutoCloseable {
 
     private static long replicaCount(MachineEntry machine) {
         return machine.memberDisks().stream()
-                .filter(disk -> disk.logSlot() != DiskEntry.NO_LOG_SLOT && disk.logStamp() > 0)
+                .filter(disk -> disk.holdsLog() && disk.logStamp() > 0)
                 .count();
     }
 
@@ -241,6 +241,15 @@ public final class PeerService implements AutoCloseable {
                             .formatted(local.number()));
         }
         local.restoreCopies(files);
+        // Such a disk would go on trusting the old CA, if the machine started without the others.
+        MachineEntry self = roster.self();
+        for (DiskEntry disk : self.knownDisks()) {
+            if (!files.isCurrentOn(disk.number())) {
+                throw new OperatorException(
+                        "%1$s cannot store the change, because it is down, full or was replaced. Bring it back, or run 'cyxcloud machine remove --lost %1$s'. Then run this command again"
+                                .formatted(self.nameOf(disk)));
+            }
+        }
         return true;
     }
 

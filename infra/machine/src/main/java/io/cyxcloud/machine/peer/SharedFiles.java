@@ -158,6 +158,11 @@ public final class SharedFiles {
         return !stored.secretId().isEmpty();
     }
 
+    /** Returns whether a disk works, and has received the last change. */
+    boolean isCurrentOn(int diskNumber) {
+        return disks.disk(diskNumber).filter(disk -> written.contains(disk.shared())).isPresent();
+    }
+
     /** Notes the secret in the entries of the disks that have been written with it. */
     MachineEntry withSecretId(MachineEntry self) {
         MachineEntry next = self;

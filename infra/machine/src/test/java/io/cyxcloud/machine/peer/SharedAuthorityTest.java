@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -81,6 +82,29 @@ class SharedAuthorityTest {
         for (TestMachine machine : List.of(first, second, third.restart())) {
             assertThat(own(machine).isRevoked(old)).isTrue();
             assertThat(machine.admin().responding(machine.store().current())).hasSize(3);
+        }
+    }
+
+    @Test
+    void eachPhaseWaitsForAllDisksThatAreNotRemoved() throws Exception {
+        second.join(first.found().invite());
+        Path away = directory.resolve("away");
+        for (RotationPhase phase : List.of(TRUST, REISSUE, RETIRE)) {
+            second.close();
+            Files.move(second.disk(2), away);
+            Files.createFile(second.disk(2));
+            second.restart();
+            assertThatThrownBy(() -> run(phase)).hasMessageContaining("remove --lost m2-d2");
+            assertThat(first.admin().lastPhase(INTERNAL).next()).isEqualTo(phase);
+            if (phase == RETIRE) {
+                first.admin().setState(second.store().self(), 2, DiskState.RETIRED);
+            } else {
+                second.close();
+                Files.delete(second.disk(2));
+                Files.move(away, second.disk(2));
+                second.restart();
+            }
+            run(phase);
         }
     }
 
@@ -210,6 +234,27 @@ class SharedAuthorityTest {
         assertThatThrownBy(() -> thief.call(second.target(), PeerCall.ROSTER, true, LOCAL_WORK))
                 .hasMessageContaining("no cluster secret");
         assertThat(first.restart().service().pending()).as("it has the log").isEmpty();
+    }
+
+    @Test
+    void anOldCopyOfAllDisksDoesNotStartAfterTheSecretHasChanged() throws Exception {
+        first.secret = SECRET;
+        first.found().close();
+        Map<Path, byte[]> copy = new HashMap<>();
+        for (Path disk : List.of(first.disk(1), first.disk(2))) {
+            for (String name : List.of("cluster/keys/shared.json", "cluster/roster.json")) {
+                copy.put(disk.resolve(name), Files.readAllBytes(disk.resolve(name)));
+            }
+        }
+        String next = "n".repeat(32);
+        first.secret = new ClusterSecret(next, "s".repeat(32), List.of());
+        first.restart().close();
+        first.secret = new ClusterSecret(next, "", List.of());
+        first.restart().close();
+        for (Map.Entry<Path, byte[]> file : copy.entrySet()) {
+            Files.write(file.getKey(), file.getValue());
+        }
+        assertThatThrownBy(first::restart).hasMessageContaining("wrong cluster secret");
     }
 
     @Test

@@ -93,7 +93,7 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         this.probes = probes;
         this.log = log;
         this.onFailure = onFailure;
-        this.stateDisk = new StateDisk(disks.healthy(), disks.forMetadata());
+        this.stateDisk = new StateDisk(roster, disks.healthy(), disks.forMetadata());
         context.expectLocalMetadata(this::staleCopy);
         context.healthChecks().expect(RoleKind.GATEWAY.command());
         var _ = context.healthChecks().register(HealthChecks.NETWORK, probes::ownProblem);
@@ -120,17 +120,17 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                 disks.forShards().stream()
                         .filter(disk -> !isExcluded || isNodeRunning(disk))
                         .toList();
-        Optional<Disk> state =
+        Optional<StateDisk.Choice> state =
                 stateDisk.choose(disks.healthy(), disks.forMetadata()).filter(_ -> !isExcluded);
         int standbys = plan.standbys();
         keeper(RoleKind.METADATA)
                 .want(
-                        state.map(disk ->
+                        state.map(choice ->
                                         stateful(
                                                 RoleKind.METADATA,
-                                                disk,
-                                                List.of(disk, standbys),
-                                                () -> afterLog(plan.placement(disk, standbys))))
+                                                choice,
+                                                List.of(choice, standbys),
+                                                () -> plan.placement(choice.disk(), standbys)))
                                 .orElse(null));
         nodes.forEach((number, node) -> {
             if (healthy.stream().noneMatch(disk -> disk.number() == number)) {
@@ -152,12 +152,12 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
         if (startsAll) {
             keeper(RoleKind.REPAIR)
                     .want(
-                            state.map(disk ->
+                            state.map(choice ->
                                             stateful(
                                                     RoleKind.REPAIR,
-                                                    disk,
-                                                    disk,
-                                                    () -> afterLog(plan.repair(disk))))
+                                                    choice,
+                                                    choice,
+                                                    () -> plan.repair(choice.disk())))
                                     .orElse(null));
             plan.optionalRoles()
                     .forEach(
@@ -229,7 +229,10 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private Optional<String> staleCopy() {
         Optional<Disk> state;
         synchronized (this) {
-            state = stateDisk.choose(disks.healthy(), disks.forMetadata());
+            state =
+                    stateDisk
+                            .choose(disks.healthy(), disks.forMetadata())
+                            .map(StateDisk.Choice::disk);
         }
         ClusterMap map = context.cluster().map();
         // The purge waits for a returned disk's shards only once its node is back in the map.
@@ -398,13 +401,20 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
      * a broker that is unreachable.
      */
     private RoleKeeper.Wanted stateful(
-            RoleKind kind, Disk disk, Object key, Callable<CyxConfig> config) {
-        RoleKeeper.Wanted plain = wanted(kind, key, config);
+            RoleKind kind, StateDisk.Choice state, Object key, Callable<CyxConfig> config) {
+        RoleKeeper.Wanted plain =
+                wanted(
+                        kind,
+                        key,
+                        () -> {
+                            state.prepare();
+                            return afterLog(config.call());
+                        });
         Callable<AutoCloseable> start =
                 () -> {
                     CloseableStack role = (CloseableStack) plain.start().call();
                     return () -> {
-                        if (disks.isStalled(disk) || probes.isExcluded() || stopsAlone()) {
+                        if (disks.isStalled(state.disk()) || probes.isExcluded() || stopsAlone()) {
                             role.abandon();
                         }
                         role.close();

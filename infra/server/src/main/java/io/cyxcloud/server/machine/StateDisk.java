@@ -2,13 +2,13 @@ package io.cyxcloud.server.machine;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.disk.Disk;
+import io.cyxcloud.machine.disk.RosterStore;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,26 +16,69 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the disk that holds a machine's state stores. For one thread at a time. */
+/**
+ * Chooses the disk that holds a machine's state stores. They have only checksums, so no state is
+ * used but that of the disk which the roster names. For one thread at a time.
+ */
 final class StateDisk {
     private static final Logger LOG = LoggerFactory.getLogger(StateDisk.class);
 
-    private @Nullable Disk current;
+    /** One period in which a disk holds the state. Thread-safe. */
+    final class Choice {
+        private final Disk disk;
+        private boolean isPrepared; // guarded by this
+
+        private Choice(Disk disk, boolean isPrepared) {
+            this.disk = disk;
+            this.isPrepared = isPrepared;
+        }
+
+        Disk disk() {
+            return disk;
+        }
+
+        /** Deletes the state that the disk had before. Call it before opening a store. Blocks. */
+        synchronized void prepare() throws IOException, InterruptedException {
+            if (!isPrepared) {
+                discard(disk);
+                isPrepared = true;
+            }
+            // On another thread, because an interrupted write could overtake a later one.
+            Thread.startVirtualThread(() -> record(this)).join();
+        }
+    }
+
+    private final RosterStore roster;
+    private volatile @Nullable Choice current;
 
     /**
-     * Continues with the state that was last created, and moves it to a preferred disk. No store
-     * may be open.
+     * Continues with the roster's disk, and moves the state to a preferred one. No store is open.
      */
-    StateDisk(List<Disk> healthy, List<Disk> preferred) {
-        current =
+    StateDisk(RosterStore roster, List<Disk> healthy, List<Disk> preferred) {
+        this.roster = roster;
+        Optional<Disk> named =
                 healthy.stream()
+                        .filter(disk -> disk.number() == roster.self().stateDisk())
                         .filter(disk -> Files.isDirectory(disk.state()))
-                        .max(Comparator.comparingLong(disk -> disk.state().toFile().lastModified()))
-                        .orElse(null);
+                        .findFirst();
+        current = named.map(disk -> new Choice(disk, true)).orElse(null);
         healthy.forEach(this::discardUnused);
-        if (current != null && !preferred.isEmpty() && !preferred.contains(current)) {
-            move(current, preferred.getLast());
+        if (named.isPresent() && !preferred.isEmpty() && !preferred.contains(named.get())) {
+            move(named.get(), preferred.getLast());
             healthy.forEach(this::discardUnused);
+        }
+    }
+
+    /** If this fails, as on full disks, the next start rebuilds the state from the log. */
+    private void record(Choice choice) {
+        try {
+            roster.updateSelf(self ->
+                    choice.equals(current) ? self.withStateDisk(choice.disk.number()) : self);
+        } catch (IOException e) {
+            LOG.warn(
+                    "failed to record that {} holds the state stores: {}",
+                    choice.disk,
+                    e.toString());
         }
     }
 
@@ -50,7 +93,9 @@ final class StateDisk {
             }
             DurableFiles.syncTree(doomed(to));
             DurableFiles.move(doomed(to), to.state());
-            current = to;
+            Choice moved = new Choice(to, true);
+            current = moved;
+            record(moved);
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("failed to move the state stores to {}: {}", to, e.toString());
         }
@@ -60,16 +105,21 @@ final class StateDisk {
      * Keeps the current disk while it works. Otherwise takes the last preferred one, which is the
      * least likely to have a log replica.
      */
-    Optional<Disk> choose(List<Disk> healthy, List<Disk> preferred) {
-        if (!preferred.isEmpty() && (current == null || !healthy.contains(current))) {
-            current = preferred.getLast();
+    Optional<Choice> choose(List<Disk> healthy, List<Disk> preferred) {
+        if (!preferred.isEmpty() && healthy.stream().noneMatch(this::isCurrent)) {
+            current = new Choice(preferred.getLast(), false);
         }
         return healthy.isEmpty() ? Optional.empty() : Optional.ofNullable(current);
     }
 
+    private boolean isCurrent(Disk disk) {
+        Choice choice = current;
+        return choice != null && choice.disk.equals(disk);
+    }
+
     /** Deletes the outdated state of a disk that has returned, which no purge would reach. */
     void discardUnused(Disk disk) {
-        if (!disk.equals(current)) {
+        if (!isCurrent(disk)) {
             try {
                 discard(disk);
             } catch (IOException | UncheckedIOException e) {

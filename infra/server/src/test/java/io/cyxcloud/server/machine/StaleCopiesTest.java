@@ -58,20 +58,6 @@ class StaleCopiesTest {
     }
 
     @Test
-    void stateMovesToAPreferredDiskOnlyIfItCanBeCopied() throws IOException {
-        List<Disk> both = List.of(first, second);
-        List<Disk> preferred = List.of(second);
-        Files.writeString(first.state().resolve("rows"), "rows");
-        Files.createFile(second.root());
-        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(first);
-
-        Files.delete(second.root());
-        assertThat(new StateDisk(both, preferred).choose(both, preferred)).contains(second);
-        assertThat(second.state().resolve("rows")).hasContent("rows");
-        assertThat(StateDisk.isDiscarded(first)).isTrue();
-    }
-
-    @Test
     void aReturnedDiskKeepsItsReplicaForAWhile() throws IOException {
         Files.createDirectories(second.log());
         assertThat(find(first, second)).contains("m1-d2 has a log replica that is not running");

@@ -36,9 +36,11 @@ public final class SlotPlanner {
      * A decision.
      *
      * @param changes the new slot, or {@link DiskEntry#NO_LOG_SLOT}, by disk number
+     * @param joining the disks that get a slot for a new replica
      * @param obsolete the disks whose log directory Kafka no longer knows, and which may be deleted
      */
-    public record Plan(Map<Integer, Integer> changes, Set<Integer> obsolete) {}
+    public record Plan(
+            Map<Integer, Integer> changes, Set<Integer> joining, Set<Integer> obsolete) {}
 
     private SlotPlanner() {}
 
@@ -61,6 +63,7 @@ public final class SlotPlanner {
         free.removeAll(local.boundSlots());
         machine.disks().forEach(disk -> free.remove(disk.logSlot()));
         Map<Integer, Integer> changes = new TreeMap<>();
+        Set<Integer> joining = new TreeSet<>();
         Set<Integer> obsolete = new TreeSet<>();
         for (DiskEntry disk : machine.disks()) {
             int n = disk.number();
@@ -68,6 +71,7 @@ public final class SlotPlanner {
             if (wanted.contains(n) || needed.contains(n)) {
                 if (!hasSlot(disk) && works && !free.isEmpty()) {
                     changes.put(n, free.removeFirst());
+                    joining.add(n);
                 }
             } else if (log.isPresent() && hasSlot(disk)) {
                 changes.put(n, DiskEntry.NO_LOG_SLOT);
@@ -75,7 +79,8 @@ public final class SlotPlanner {
                 obsolete.add(n);
             }
         }
-        return new Plan(changes, obsolete);
+        joining.removeAll(needed);
+        return new Plan(changes, joining, obsolete);
     }
 
     /** A machine runs more than one replica only if the log can use them. */

@@ -1,0 +1,82 @@
+package io.cyxcloud.server.machine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.machine.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StateDiskTest {
+    private final MachineFiles files;
+    private final List<Disk> both;
+    private final Disk first;
+    private final Disk second;
+
+    StateDiskTest(@TempDir Path home) throws Exception {
+        files = TestFiles.open(home, "a", "b");
+        both = files.disks().healthy();
+        first = both.getFirst();
+        second = both.getLast();
+        start(List.of(first)).choose(both, List.of(first)).orElseThrow().prepare();
+        TestFiles.write(rows(first), "genuine");
+    }
+
+    @AfterEach
+    void stop() {
+        files.close();
+    }
+
+    @Test
+    void newerStateOnAnotherDiskIsDeleted() throws Exception {
+        TestFiles.write(rows(second), "forged");
+        StateDisk.Choice choice = start(both).choose(both, both).orElseThrow();
+        choice.prepare();
+        assertThat(choice.disk()).isEqualTo(first);
+        assertThat(rows(first)).hasContent("genuine");
+        assertThat(StateDisk.isDiscarded(second)).isTrue();
+    }
+
+    @Test
+    void aSuccessorStartsEmptyAndTheFailedDiskIsNotUsedAgain() throws Exception {
+        StateDisk state = start(both);
+        StateDisk.Choice earlier = state.choose(both, both).orElseThrow();
+        TestFiles.write(rows(second), "forged");
+        StateDisk.Choice choice = state.choose(List.of(second), List.of(second)).orElseThrow();
+        choice.prepare();
+        assertThat(rows(second)).doesNotExist();
+
+        TestFiles.write(rows(second), "rebuilt");
+        choice.prepare(); // for the second role
+        earlier.prepare(); // a start that was abandoned
+        TestFiles.write(rows(first), "forged");
+        assertThat(start(both).choose(both, both).orElseThrow().disk()).isEqualTo(second);
+        assertThat(rows(second)).hasContent("rebuilt");
+        assertThat(StateDisk.isDiscarded(first)).isTrue();
+    }
+
+    @Test
+    void stateMovesToAPreferredDiskOnlyIfItCanBeCopied() throws IOException {
+        List<Disk> preferred = List.of(second);
+        Path obstacle = Files.createFile(second.state().resolveSibling(""));
+        assertThat(start(preferred).choose(both, preferred).orElseThrow().disk()).isEqualTo(first);
+
+        Files.delete(obstacle);
+        assertThat(start(preferred).choose(both, preferred).orElseThrow().disk()).isEqualTo(second);
+        assertThat(StateDisk.isDiscarded(first)).isTrue();
+        var _ = start(both);
+        assertThat(rows(second)).hasContent("genuine");
+    }
+
+    private StateDisk start(List<Disk> preferred) {
+        return new StateDisk(files.roster(), both, preferred);
+    }
+
+    private static Path rows(Disk disk) {
+        return disk.state().resolve("rows");
+    }
+}
