@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rotate",
         description = "Replace the certificate authority without downtime.",
-        footer = "All machines must be running. If the command is interrupted, run it again.")
+        footer = "All machines and disks must be up. If the command is interrupted, run it again.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 final class RotateCommand implements Callable<Integer> {
     /** Roles check their files twice a second, and disks their connections every 1.25 s. */
