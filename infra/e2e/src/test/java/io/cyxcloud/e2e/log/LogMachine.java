@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,7 +54,7 @@ record LogMachine(DiskSet disks, RosterStore roster, LogReplicas log) implements
         RosterStore roster = RosterStore.open(disks, run, identity, known);
         roster.listen(changed -> shared.accumulateAndGet(changed, Roster::merge));
         disks.activate(roster, _ -> {});
-        disks.watch(() -> {}, () -> new DiskSet.LogUse(System.nanoTime(), Set.of(), Set.of()));
+        disks.watch(() -> {}, () -> new DiskSet.LogUse(System.nanoTime(), Map.of(), Set.of()));
         return new LogMachine(
                 disks,
                 roster,

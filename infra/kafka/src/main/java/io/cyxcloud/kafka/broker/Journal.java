@@ -46,6 +46,7 @@ final class Journal implements AutoCloseable {
     private final JournalFile file;
     private final Consumer<String> onFailure;
     private final Semaphore requests = new Semaphore(0);
+    private final RecentSyncs recent = new RecentSyncs();
 
     // guarded by this
     private final Map<FileRecords, Range> pending = new HashMap<>();
@@ -85,6 +86,11 @@ final class Journal implements AutoCloseable {
     /** Returns the number of syncs that have begun. */
     synchronized long syncCount() {
         return syncCount;
+    }
+
+    /** See {@link RecentSyncs#sustainedMs}. */
+    long sustainedSyncMs() {
+        return recent.sustainedMs(System.nanoTime());
     }
 
     boolean isDurable(long number) {
@@ -186,8 +192,10 @@ final class Journal implements AutoCloseable {
         }
         long startNs = System.nanoTime();
         boolean fits = file.append(extents);
-        syncNs = System.nanoTime() - startNs;
+        long endNs = System.nanoTime();
+        syncNs = endNs - startNs;
         if (fits) {
+            recent.add(startNs, endNs);
             synchronized (this) {
                 journaled.addAll(group.keySet());
             }

@@ -240,6 +240,14 @@ public final class ReplicaServer {
         return own == null ? System.nanoTime() : own.syncCount();
     }
 
+    /**
+     * Returns the time that each sync of the last seconds has taken at least; 0 if they were few.
+     */
+    public long sustainedSyncMs() {
+        Journal own = journal;
+        return own == null ? 0 : own.sustainedSyncMs();
+    }
+
     public int id() {
         return id;
     }

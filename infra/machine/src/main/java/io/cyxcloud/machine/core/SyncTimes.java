@@ -8,7 +8,7 @@ package io.cyxcloud.machine.core;
  * @param peakMs the time of the slowest recent sync
  */
 public record SyncTimes(long sustainedMs, long peakMs) {
-    /** A disk that is not slow, and that makes no other disk look slow. */
+    /** A disk that is not slow. It makes no other disk look slow, but lets one stay so. */
     public static final SyncTimes UNKNOWN = new SyncTimes(0, Integer.MAX_VALUE);
 
     /**

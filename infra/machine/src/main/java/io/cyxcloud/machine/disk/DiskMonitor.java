@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
 
-    /** The other rounds reveal only an unreadable, frozen or read-only disk. */
+    /**
+     * The other rounds reveal only an unreadable, frozen or read-only disk. A disk that a busy log
+     * waits for syncs in every round.
+     */
     private static final int ROUNDS_PER_SYNC = 3;
 
     private static final int IDLE_ROUNDS_PER_SYNC = 60;
@@ -61,6 +64,7 @@ final class DiskMonitor {
     private volatile List<Disk> healthy = List.of();
     private volatile SyncTimes logSyncs = SyncTimes.UNKNOWN;
     private long round;
+    private long lastMark;
     private long syncedMark;
 
     /** The disks in the roster at startup, because their paths change as they are found. */
@@ -150,7 +154,7 @@ final class DiskMonitor {
      */
     void runRound(Duration patience, DiskSet.LogUse log) throws IOException, InterruptedException {
         long writeMark = log.writeMark();
-        boolean syncs =
+        boolean allSync =
                 round < WritePace.QUICK_SYNCS
                         || round
                                         % (writeMark == syncedMark
@@ -159,8 +163,11 @@ final class DiskMonitor {
                                 == 0
                         || anyPace(WritePace::isInDoubt);
         round++;
-        syncedMark = syncs ? writeMark : syncedMark;
+        boolean isBusy = writeMark != lastMark;
+        lastMark = writeMark;
+        syncedMark = allSync ? writeMark : syncedMark;
         for (Bay bay : filled()) {
+            boolean syncs = allSync || (isBusy && bay.pace().isAwaited());
             boolean wasProbing = bay.isProbing();
             Optional<String> failure = bay.probe(patience, syncs);
             if (failure.isEmpty()
@@ -221,7 +228,7 @@ final class DiskMonitor {
 
     void judgePace(Bay bay, DiskSet.LogUse log) {
         DiskName name = bay.disk().orElseThrow().name();
-        bay.pace().onRound(log.awaited().contains(name));
+        bay.pace().onRound(log.awaited().containsKey(name), log.awaited().getOrDefault(name, 0L));
         List<WritePace> others =
                 comparableTo(bay)
                         .filter(other -> !fileSystem(other).equals(fileSystem(bay)))

@@ -332,10 +332,12 @@ public final class DiskSet implements AutoCloseable {
      * How the log uses the disks.
      *
      * @param writeMark stays the same only while the log is idle, in which case probes rarely sync
-     * @param awaited the local disks whose syncs every write to the log waits for
+     * @param awaited the local disks whose syncs every write to the log waits for, with the time in
+     *     ms that each of their replica's recent syncs has taken at least
      * @param indispensable the disks without which it would stop, however slow they are
      */
-    public record LogUse(long writeMark, Set<DiskName> awaited, Set<DiskName> indispensable) {}
+    public record LogUse(
+            long writeMark, Map<DiskName, Long> awaited, Set<DiskName> indispensable) {}
 
     /**
      * Starts to detect failed, returning and replaced disks.

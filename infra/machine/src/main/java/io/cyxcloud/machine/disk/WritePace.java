@@ -9,9 +9,9 @@ import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Judges a disk by the time that its probes take, compared with the machine's other file systems.
- * Waiting is counted in rounds of about a second, so a pause of the whole process does not look
- * like a hanging disk. Does no I/O; not thread-safe.
+ * Judges a disk by the time that its probes and its log replica's syncs take, compared with the
+ * machine's other file systems. Waiting is counted in rounds of about a second, so a pause of the
+ * whole process does not look like a hanging disk. Does no I/O; not thread-safe.
  */
 final class WritePace {
     /** Leaves two thirds of the 15 s for a failover to the log and the stores. */
@@ -26,14 +26,19 @@ final class WritePace {
     /** After this many quick syncs in a row, a disk is evidence that the host works. */
     static final int QUICK_SYNCS = 3;
 
-    /** Leaves room for a sync that queues behind nine others on a slow hard disk. */
-    static final long SLOW_MS = 500;
+    /**
+     * The limit for any disk; {@link SyncTimes} has a lower one for those of the log. It leaves
+     * room for a sync that queues behind nine others on a slow hard disk.
+     */
+    static final long VERY_SLOW_MS = 500;
 
-    private static final int SLOW_FACTOR = 50;
+    private static final int VERY_SLOW_FACTOR = 50;
 
     private int waitedRounds;
 
     private int awaitedRounds;
+
+    private long replicaMs;
 
     private int quickSyncs;
 
@@ -52,21 +57,24 @@ final class WritePace {
         if (isSynced) {
             syncsMs.removeLast();
             syncsMs.addFirst(elapsedMs);
-            quickSyncs = elapsedMs >= SLOW_MS ? 0 : Math.min(QUICK_SYNCS, quickSyncs + 1);
+            quickSyncs = elapsedMs >= VERY_SLOW_MS ? 0 : Math.min(QUICK_SYNCS, quickSyncs + 1);
         }
     }
 
     /**
      * Records whether the log waits for the disk in this round. That counts only after a few such
      * rounds, because the syncs before them may have queued while its replica caught up.
+     *
+     * @param logSyncMs the time that each of the replica's recent syncs has taken at least
      */
-    void onRound(boolean isAwaited) {
+    void onRound(boolean isAwaited, long logSyncMs) {
         awaitedRounds = isAwaited ? Math.min(SLOW_SYNCS, awaitedRounds + 1) : 0;
+        replicaMs = isAwaited() ? logSyncMs : 0;
     }
 
     /** Returns whether the disk needs watching, for which all disks sync in every round. */
     boolean isInDoubt() {
-        return waitedRounds > 0 || syncsMs.getFirst() >= SLOW_MS;
+        return waitedRounds > 0 || syncsMs.getFirst() >= VERY_SLOW_MS;
     }
 
     /** Returns whether a write has waited for more than a round. */
@@ -96,11 +104,12 @@ final class WritePace {
     }
 
     private boolean isSlowBeside(WritePace other, boolean hasSpare) {
-        long sustainedMs = sustainedMs();
-        return sustainedMs >= Math.max(SLOW_MS, SLOW_FACTOR * Collections.min(other.recentMs()))
-                || (isAwaited()
-                        && times().isSlowBeside(other.times())
-                        && (hasSpare || sustainedMs >= SLOW_MS));
+        SyncTimes own = times();
+        boolean isVerySlow = own.sustainedMs() >= VERY_SLOW_MS;
+        return (isVerySlow
+                        && own.sustainedMs()
+                                >= VERY_SLOW_FACTOR * Collections.min(other.recentMs()))
+                || (isAwaited() && own.isSlowBeside(other.times()) && (hasSpare || isVerySlow));
     }
 
     boolean isAwaited() {
@@ -109,7 +118,7 @@ final class WritePace {
 
     SyncTimes times() {
         return new SyncTimes(
-                sustainedMs(),
+                Math.max(replicaMs, sustainedMs()),
                 isOverdue() ? SyncTimes.UNKNOWN.peakMs() : Collections.max(recentMs()));
     }
 

@@ -211,7 +211,15 @@ public final class LogReplicas implements AutoCloseable {
                         .mapToLong(ReplicaServer::syncMark)
                         .reduce(Long::sum)
                         .orElseGet(System::nanoTime),
-                awaited.stream().map(BrokerIds::disk).collect(Collectors.toSet()),
+                awaited.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        BrokerIds::disk,
+                                        id ->
+                                                server(id)
+                                                        .map(ReplicaServer::sustainedSyncMs)
+                                                        .orElse(0L),
+                                        Math::max)),
                 LogLayout.indispensable(latest.map(LogState::voters).orElse(Set.of())));
     }
 

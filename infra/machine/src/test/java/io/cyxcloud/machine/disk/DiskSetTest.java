@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskSetTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -56,7 +58,7 @@ class DiskSetTest {
                 disks.monitor()
                         .runRound(
                                 PATIENCE,
-                                new DiskSet.LogUse(System.nanoTime(), Set.of(), Set.of()));
+                                new DiskSet.LogUse(System.nanoTime(), Map.of(), Set.of()));
             }
         }
     }
@@ -430,18 +432,22 @@ class DiskSetTest {
         assertThat(events).containsExactly("failed m1-d1", "added m1-d1");
     }
 
-    @Test
-    void aSlowDiskLeavesIfTheLogWaitsForItAndCanDoWithoutIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSlowDiskLeavesIfTheLogCanDoWithoutItAndSoonerIfItWaits(boolean isAwaited)
+            throws IOException {
         // A disk is compared only with those on other file systems.
         Path other = Files.createTempDirectory(Path.of("/dev/shm"), "slow");
         try {
             DiskMonitor monitor = start("a", "b", other.toString()).disks.monitor();
             Set<DiskName> quick = Set.of(new DiskName(1, 1));
             Set<DiskName> slow = Set.of(new DiskName(1, 3));
-            slowDownLastDisk(monitor, new DiskSet.LogUse(0, quick, quick));
-            slowDownLastDisk(monitor, new DiskSet.LogUse(0, slow, slow));
+            long syncMs = isAwaited ? SyncTimes.SLOW_MS : WritePace.VERY_SLOW_MS;
+            Map<DiskName, Long> awaited = Map.of(new DiskName(1, isAwaited ? 3 : 1), 0L);
+            slowDownLastDisk(monitor, SyncTimes.SLOW_MS, new DiskSet.LogUse(0, Map.of(), quick));
+            slowDownLastDisk(monitor, syncMs, new DiskSet.LogUse(0, awaited, slow));
             assertThat(events).isEmpty();
-            monitor.judgePace(monitor.filled().getLast(), new DiskSet.LogUse(0, slow, quick));
+            monitor.judgePace(monitor.filled().getLast(), new DiskSet.LogUse(0, awaited, quick));
             assertThat(events).containsExactly("failed m1-d3");
         } finally {
             closeAll();
@@ -449,11 +455,11 @@ class DiskSetTest {
         }
     }
 
-    private static void slowDownLastDisk(DiskMonitor monitor, DiskSet.LogUse log) {
+    private static void slowDownLastDisk(DiskMonitor monitor, long syncMs, DiskSet.LogUse log) {
         Bay slow = monitor.filled().getLast();
         for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {
             for (Bay bay : monitor.filled()) {
-                bay.pace().onWritten(true, bay.equals(slow) ? SyncTimes.SLOW_MS : 1);
+                bay.pace().onWritten(true, bay.equals(slow) ? syncMs : 1);
             }
             monitor.judgePace(slow, log);
         }

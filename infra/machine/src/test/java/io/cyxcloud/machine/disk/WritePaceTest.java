@@ -28,7 +28,7 @@ class WritePaceTest {
         WritePace pace = new WritePace();
         for (long elapsedMs : syncsMs) {
             pace.onWritten(true, elapsedMs);
-            pace.onRound(true);
+            pace.onRound(true, 0);
         }
         return pace;
     }
@@ -66,6 +66,20 @@ class WritePaceTest {
         }
         assertThat(awaited(249, 249, 249, 249, 249).isSlow(List.of(synced(9, 0)), true)).isFalse();
         assertThat(awaited(900, 900, 20, 900, 900).isSlow(List.of(synced(9, 0)), true)).isFalse();
+    }
+
+    @Test
+    void aReplicasOwnSyncsCountBeforeTheProbesAreSlow() {
+        List<WritePace> others = List.of(synced(9, 8));
+        WritePace pace = awaited(8, 8, 8, 8, 400);
+        assertThat(pace.isSlow(others, true)).isFalse();
+        pace.onRound(true, 400);
+        assertThat(pace.isSlow(others, true)).isTrue();
+        assertThat(pace.isSlow(List.of(awaited(8, 8, 400)), true)).isFalse();
+
+        WritePace catchingUp = synced(9, 8);
+        catchingUp.onRound(true, 900);
+        assertThat(catchingUp.isSlow(others, true)).isFalse();
     }
 
     @Test
@@ -110,10 +124,10 @@ class WritePaceTest {
         for (int round = 0; round < WritePace.SLOW_SYNCS; round++) {
             assertThat(pace.isSlow(others, true)).isFalse();
             pace.onWritten(true, 400);
-            pace.onRound(true);
+            pace.onRound(true, 0);
         }
         assertThat(pace.isSlow(others, true)).isTrue();
-        pace.onRound(false);
+        pace.onRound(false, 0);
         assertThat(pace.isSlow(others, true)).isFalse();
     }
 

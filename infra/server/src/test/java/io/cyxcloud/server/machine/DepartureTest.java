@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -48,7 +49,7 @@ class DepartureTest implements Departure.Parts {
     @BeforeEach
     void start() {
         departure.attach(this);
-        files.disks().watch(() -> {}, () -> new DiskSet.LogUse(0, Set.of(), Set.of()));
+        files.disks().watch(() -> {}, () -> new DiskSet.LogUse(0, Map.of(), Set.of()));
     }
 
     @AfterEach
