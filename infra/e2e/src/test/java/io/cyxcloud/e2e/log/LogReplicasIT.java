@@ -202,9 +202,14 @@ class LogReplicasIT {
         awaitLog("three disks", onAll);
         Disk away = requireNonNull(machines.get(1)).disks().healthy().getLast();
         stop(1);
+        MachineEntry stale = roster.get().machine(1).orElseThrow();
         start(1, false, "a", "b");
         await().atMost(WAIT_MAX).until(() -> !away.holdsLog(roster.get()));
         stop(1);
+        for (int port = 1; port <= 100; port++) { // as in starts with only that disk
+            stale = stale.withS3Port(port);
+        }
+        assertThat(away.holdsLog(roster.get().merge(roster.get().withMachine(stale)))).isFalse();
 
         Path change = Files.createFile(away.log().resolve("changed"));
         assertThat(ForcedQuorum.voters(roster.get(), List.of(away))).isEmpty();

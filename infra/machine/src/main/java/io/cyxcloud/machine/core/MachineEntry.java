@@ -33,6 +33,9 @@ public record MachineEntry(
         int s3Port,
         int stateDisk,
         List<DiskEntry> disks) {
+    /** Far more than the changes that a machine can make while its log does not run. */
+    private static final long CONFIRMED_STEP = 1_000_000;
+
     /** Ties are broken by content, so that all machines choose the same entry. */
     private static final Comparator<MachineEntry> BY_VERSION =
             Comparator.comparingLong(MachineEntry::version)
@@ -138,6 +141,24 @@ public record MachineEntry(
                         s3Port,
                         stateDisk,
                         disks);
+    }
+
+    /**
+     * Returns the entry with a version that no earlier copy reaches by itself. A disk that was away
+     * and starts alone changes its copy too, when it notes that the others are missing.
+     */
+    public MachineEntry confirmed() {
+        return new MachineEntry(
+                number,
+                id,
+                version + CONFIRMED_STEP,
+                state,
+                stateVersion,
+                address,
+                ports,
+                s3Port,
+                stateDisk,
+                disks);
     }
 
     public MachineEntry withAddress(String newAddress) {

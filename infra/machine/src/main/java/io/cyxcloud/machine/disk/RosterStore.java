@@ -25,6 +25,7 @@ public final class RosterStore {
     private final MachineIdentity identity;
     private final List<Consumer<Roster>> listeners = new CopyOnWriteArrayList<>();
     private volatile Roster current;
+    private volatile boolean isConfirmed;
 
     private RosterStore(DiskSet disks, RunDirectory run, MachineIdentity identity, Roster roster) {
         this.disks = disks;
@@ -93,7 +94,24 @@ public final class RosterStore {
 
     /** Changes this machine's entry, like {@link #update}. */
     public void updateSelf(UnaryOperator<MachineEntry> change) throws IOException {
-        var _ = update(roster -> roster.withMachine(identity.number(), change));
+        var _ =
+                update(roster ->
+                        roster.withMachine(
+                                identity.number(),
+                                self -> {
+                                    MachineEntry next = change.apply(self);
+                                    return isConfirmed && next.version() > self.version()
+                                            ? next.confirmed()
+                                            : next;
+                                }));
+    }
+
+    /**
+     * Notes that the log runs, which shows that this roster is the current one. From now on, the
+     * changes of {@link #updateSelf} are {@linkplain MachineEntry#confirmed confirmed}.
+     */
+    public void confirm() {
+        isConfirmed = true;
     }
 
     /** Calls a listener after each change, possibly on several threads. It must not block. */

@@ -322,6 +322,7 @@ public final class LogReplicas implements AutoCloseable {
         LogMetadata metadata = source.map(ReplicaServer::metadata).orElse(LogMetadata.EMPTY);
         Optional<LogState> log =
                 source.map(server -> states.read(metadata, server::isVoter, nowMs));
+        log.ifPresent(_ -> roster.confirm());
         latest = log;
         boolean waiting = updateReplicas(log, nowMs);
         if (nowMs - stampedMs >= LogStamps.PERIOD_MS) {

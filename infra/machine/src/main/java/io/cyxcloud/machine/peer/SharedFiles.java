@@ -159,7 +159,7 @@ public final class SharedFiles {
     }
 
     /** Returns whether a disk works, and has received the last change. */
-    boolean isCurrentOn(int diskNumber) {
+    synchronized boolean isCurrentOn(int diskNumber) {
         return disks.disk(diskNumber).filter(disk -> written.contains(disk.shared())).isPresent();
     }
 

@@ -455,6 +455,22 @@ class DiskSetTest {
         }
     }
 
+    @Test
+    void aDiskOfABusyLogSyncsInEveryRoundAndReportsItsReplicasTimes() throws Exception {
+        DiskSet disks = start("a", "b").disks;
+        WritePace pace = disks.monitor().filled().getFirst().pace();
+        long earlierMs = WritePace.VERY_SLOW_MS - 1;
+        Map<DiskName, Long> awaited = Map.of(new DiskName(1, 1), 60_000L);
+        for (int round = 0; round < WritePace.SLOW_SYNCS + WritePace.QUICK_SYNCS; round++) {
+            if (round == WritePace.SLOW_SYNCS) {
+                pace.onWritten(true, earlierMs);
+            }
+            disks.monitor().runRound(PATIENCE, new DiskSet.LogUse(round, awaited, Set.of()));
+        }
+        assertThat(disks.logSyncs().peakMs()).isNotEqualTo(earlierMs);
+        assertThat(disks.logSyncs().sustainedMs()).isEqualTo(60_000);
+    }
+
     private static void slowDownLastDisk(DiskMonitor monitor, long syncMs, DiskSet.LogUse log) {
         Bay slow = monitor.filled().getLast();
         for (int i = 0; i < WritePace.SLOW_SYNCS; i++) {

@@ -60,6 +60,31 @@ class StateDiskTest {
     }
 
     @Test
+    void aDiskThatWasAwayDoesNotRegainTheStateByStartingAlone(@TempDir Path home) throws Exception {
+        files.close();
+        String[] all = {"a", "b", "c", "d"};
+        assertThat(runOn(home, all)).isEqualTo(4);
+        assertThat(runOn(home, "a", "b", "c")).isEqualTo(3);
+        TestFiles.open(home, "d").close(); // too few disks for the log
+        assertThat(runOn(home, all)).isEqualTo(3);
+    }
+
+    /** Returns the number of the disk on which a machine with a running log opens its state. */
+    private static int runOn(Path home, String... names) throws Exception {
+        try (MachineFiles machine = TestFiles.open(home, names)) {
+            machine.roster().confirm();
+            List<Disk> disks = machine.disks().healthy();
+            var choice =
+                    new StateDisk(machine.roster(), disks, disks)
+                            .choose(disks, disks)
+                            .orElseThrow();
+            choice.prepare();
+            TestFiles.write(rows(choice.disk()), "");
+            return choice.disk().number();
+        }
+    }
+
+    @Test
     void stateMovesToAPreferredDiskOnlyIfItCanBeCopied() throws IOException {
         List<Disk> preferred = List.of(second);
         Path obstacle = Files.createFile(second.state().resolveSibling(""));
