@@ -108,10 +108,23 @@ public final class RosterStore {
 
     /**
      * Notes that the log runs, which shows that this roster is the current one. From now on, the
-     * changes of {@link #updateSelf} are {@linkplain MachineEntry#confirmed confirmed}.
+     * changes of {@link #updateSelf} are {@linkplain MachineEntry#confirmed confirmed}. Blocks. If
+     * no disk can be written, the next call tries again.
      */
     public void confirm() {
-        isConfirmed = true;
+        if (isConfirmed) {
+            return;
+        }
+        try {
+            // Twice, because a crash may have left a confirmed change only on a disk that is away.
+            var _ =
+                    update(roster ->
+                            roster.withMachine(
+                                    identity.number(), self -> self.confirmed().confirmed()));
+            isConfirmed = true;
+        } catch (IOException e) {
+            LOG.debug("cannot confirm the roster yet", e);
+        }
     }
 
     /** Calls a listener after each change, possibly on several threads. It must not block. */

@@ -416,11 +416,13 @@ public final class LogReplicas implements AutoCloseable {
     private void recordSlots(SlotPlanner.Plan plan) throws IOException {
         Set<Integer> stale = ConcurrentHashMap.newKeySet();
         stale.addAll(plan.joining());
-        disks.writeToAll(disk -> {
-            if (stale.contains(disk.number()) && Files.notExists(disk.log())) {
-                stale.remove(disk.number());
-            }
-        });
+        if (!stale.isEmpty()) {
+            disks.writeToAll(disk -> {
+                if (stale.contains(disk.number()) && Files.notExists(disk.log())) {
+                    stale.remove(disk.number());
+                }
+            });
+        }
         roster.updateSelf(self -> {
             MachineEntry next = self;
             for (Map.Entry<Integer, Integer> slot : plan.changes().entrySet()) {

@@ -239,8 +239,7 @@ final class Replica implements ReplicaServer.Owner {
                     directory.formatObserver(members.clusterId(), id);
                     LogStamps.write(disk, recordedStamp());
                     roster.updateSelf(self ->
-                            self.withDisk(
-                                    disk.number(), one -> one.withLogSlot(one.logSlot(), false)));
+                            self.withDisk(disk.number(), one -> one.withLogSlot(one.logSlot())));
                 }
                 return;
             } catch (ExecutionException e) {

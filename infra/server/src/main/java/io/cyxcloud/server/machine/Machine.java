@@ -223,6 +223,7 @@ public final class Machine implements AutoCloseable {
         try (BrokerLink broker = new BrokerLink(shared.kafka(), startup)) {
             var _ = broker.createTopics();
         }
+        files.roster().confirm(); // this machine may have no replica, which would have done it
         var _ = logUsers.add(SchemaSection.startPublishingToLog(shared.kafka()));
         // A drain can remove all brokers that the configuration lists now.
         Supplier<String> brokers = () -> LogReplicas.bootstrapServers(roster());

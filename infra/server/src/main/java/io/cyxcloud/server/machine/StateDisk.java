@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +28,7 @@ final class StateDisk {
     /** One period in which a disk holds the state. Thread-safe. */
     final class Choice {
         private final Disk disk;
-        private boolean isPrepared; // guarded by this
+        private boolean isPrepared; // guarded by the disk's lock
 
         private Choice(Disk disk, boolean isPrepared) {
             this.disk = disk;
@@ -37,11 +39,21 @@ final class StateDisk {
             return disk;
         }
 
-        /** Deletes the state that the disk had before. Call it before opening a store. Blocks. */
-        synchronized void prepare() throws IOException, InterruptedException {
-            if (!isPrepared) {
-                discard(disk);
-                isPrepared = true;
+        /**
+         * Deletes the state that the disk had before. Call it before opening a store. Blocks.
+         *
+         * @throws IOException if that fails, or a later choice has replaced this one first
+         */
+        void prepare() throws IOException, InterruptedException {
+            // A deletion that hung must end before a later choice of this disk creates its stores.
+            synchronized (locks.computeIfAbsent(disk, _ -> new Object())) {
+                if (!isPrepared && !equals(current)) {
+                    throw new IOException("the state stores have left " + disk);
+                }
+                if (!isPrepared) {
+                    discard(disk);
+                    isPrepared = true;
+                }
             }
             // On another thread, because an interrupted write could overtake a later one.
             Thread.startVirtualThread(() -> record(this)).join();
@@ -49,6 +61,7 @@ final class StateDisk {
     }
 
     private final RosterStore roster;
+    private final Map<Disk, Object> locks = new ConcurrentHashMap<>();
     private volatile @Nullable Choice current;
 
     /**

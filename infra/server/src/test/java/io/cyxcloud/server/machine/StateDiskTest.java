@@ -1,6 +1,7 @@
 package io.cyxcloud.server.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.machine.disk.Disk;
 import java.io.IOException;
@@ -67,6 +68,40 @@ class StateDiskTest {
         assertThat(runOn(home, "a", "b", "c")).isEqualTo(3);
         TestFiles.open(home, "d").close(); // too few disks for the log
         assertThat(runOn(home, all)).isEqualTo(3);
+    }
+
+    @Test
+    void aChangeThatACrashLeftOnOneDiskLosesToALaterRun(@TempDir Path home) throws Exception {
+        files.close();
+        String[] all = {"a", "b", "c", "d"};
+        assertThat(runOn(home, "a", "b", "c")).isEqualTo(3);
+        try (MachineFiles machine = TestFiles.open(home, all)) {
+            machine.roster().confirm();
+            List<Disk> unreached = machine.disks().healthy().subList(0, 3);
+            byte[] before = Files.readAllBytes(unreached.getFirst().rosterFile());
+            machine.roster().updateSelf(self -> self.withStateDisk(4));
+            for (Disk disk : unreached) {
+                Files.write(disk.rosterFile(), before);
+            }
+        }
+        assertThat(runOn(home, "a", "b", "c")).isEqualTo(3);
+        TestFiles.open(home, "d").close();
+        try (MachineFiles machine = TestFiles.open(home, all)) {
+            assertThat(machine.roster().self().stateDisk()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void anAbandonedStartDoesNotDeleteTheStateOfALaterOne() throws Exception {
+        StateDisk state = start(both);
+        List<Disk> only = List.of(second);
+        StateDisk.Choice abandoned = state.choose(only, only).orElseThrow();
+        var _ = state.choose(List.of(first), List.of(first));
+        state.choose(only, only).orElseThrow().prepare();
+        TestFiles.write(rows(second), "rebuilt");
+
+        assertThatThrownBy(abandoned::prepare).hasMessageContaining("have left");
+        assertThat(rows(second)).hasContent("rebuilt");
     }
 
     /** Returns the number of the disk on which a machine with a running log opens its state. */
