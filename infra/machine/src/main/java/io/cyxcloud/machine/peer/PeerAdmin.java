@@ -41,6 +41,7 @@ public final class PeerAdmin {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+    private static final String AGAIN = "Then run this command again";
 
     /** Changes shared files in a directory that is laid out like a disk's {@code cluster/}. */
     public interface Edit<T> {
@@ -147,7 +148,7 @@ public final class PeerAdmin {
         boolean everywhere = phase != RotationPhase.CANCEL;
         Map<String, String> before = settledFiles(everywhere);
         if (everywhere) {
-            confirm(before);
+            confirm(before, AGAIN);
             Thread.sleep(pause);
         }
         List<PeerIdentity> outdated =
@@ -159,7 +160,11 @@ public final class PeerAdmin {
                                 new AuthorityRotation(authority.in(copy), Clock.systemUTC())
                                         .run(phase));
         if (everywhere) {
-            confirm(SharedFiles.read(run.shared()));
+            confirm(
+                    SharedFiles.read(run.shared()),
+                    phase == RotationPhase.RETIRE
+                            ? "Until then, the old CA is retired only elsewhere. No other step is left"
+                            : AGAIN);
         }
         return outdated;
     }
@@ -170,9 +175,13 @@ public final class PeerAdmin {
         return SharedFiles.read(run.shared());
     }
 
-    private void confirm(Map<String, String> files) {
+    private void confirm(Map<String, String> files, String advice) {
         for (MachineEntry machine : roster().members()) {
-            var _ = call(machine, PeerCall.CONFIRM, SharedAuthority.digest(files));
+            try {
+                var _ = call(machine, PeerCall.CONFIRM, SharedAuthority.digest(files));
+            } catch (OperatorException e) {
+                throw new OperatorException(e.getMessage() + ". " + advice, e);
+            }
         }
     }
 

@@ -237,8 +237,7 @@ public final class PeerService implements AutoCloseable {
     private boolean confirm(String digest) throws IOException {
         if (!SharedAuthority.digest(local.ledger().committed().state().files()).equals(digest)) {
             throw new IOException(
-                    "m%d is in another phase of the rotation; run the command again"
-                            .formatted(local.number()));
+                    "m%d is in another phase of the rotation".formatted(local.number()));
         }
         local.restoreCopies(files);
         // Such a disk would go on trusting the old CA, if the machine started without the others.
@@ -246,7 +245,7 @@ public final class PeerService implements AutoCloseable {
         for (DiskEntry disk : self.knownDisks()) {
             if (!files.isCurrentOn(disk.number())) {
                 throw new OperatorException(
-                        "%1$s cannot store the change, because it is down, full or was replaced. Bring it back, or run 'cyxcloud machine remove --lost %1$s'. Then run this command again"
+                        "%1$s cannot store the change, because it is down, full or was replaced. Bring it back, or run 'cyxcloud machine remove --lost %1$s'"
                                 .formatted(self.nameOf(disk)));
             }
         }

@@ -8,6 +8,7 @@ import static io.cyxcloud.runtime.pki.RotationPhase.REISSUE;
 import static io.cyxcloud.runtime.pki.RotationPhase.RETIRE;
 import static io.cyxcloud.runtime.pki.RotationPhase.TRUST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.tls.TlsSnapshot;
@@ -106,6 +107,24 @@ class SharedAuthorityTest {
             }
             run(phase);
         }
+    }
+
+    @Test
+    void aDiskThatFailsDuringTheLastPhaseIsNamed() throws Exception {
+        second.join(first.found().invite());
+        run(TRUST);
+        run(REISSUE);
+        Path keys = second.disk(2).resolve("cluster/keys");
+        second.files()
+                .listen(() -> {
+                    if (!INTERNAL.isRotating(second.files().ledger().accepted().state())
+                            && keys.toFile().renameTo(directory.resolve("away").toFile())) {
+                        assertThatNoException().isThrownBy(() -> Files.createFile(keys));
+                    }
+                });
+        assertThatThrownBy(() -> run(RETIRE))
+                .hasMessageContainingAll("remove --lost m2-d2", "No other step is left");
+        assertThatThrownBy(() -> run(TRUST)).hasMessageContaining("remove --lost m2-d2");
     }
 
     @Test
