@@ -17,9 +17,12 @@ class ServerGrowthIT {
     /** A write that a stop has interrupted counts as left to re-encode until its lease ends. */
     private static final String SHORT_LEASE = "--set=ingest.lease=1m";
 
+    /** A lease ends at the next watermark. This window shortens their period from 5 min to 18 s. */
+    private static final String SHORT_HISTORY = "--set=history.window=30m";
+
     @Test
     void growsFromOneDiskToFourMachinesAndShrinks(@TempDir Path directory) throws Exception {
-        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE, SHORT_HISTORY)) {
             Machine first = cluster.found(1);
             assertThat(first.server().output()).containsIgnoringCase("no redundancy");
             first.server().stop();
@@ -28,7 +31,10 @@ class ServerGrowthIT {
             first.server().awaitReady();
             first.server().requireNoWarnings();
             cluster.startLoad();
+            first.server().stop();
             addDisks(cluster, first, 1);
+            cluster.load().awaitBusy();
+            first.server().kill(); // leaves uncommitted writes in the old scheme
             addDisks(cluster, first, 2);
             cluster.awaitEncoded("RS(2,2)");
 
@@ -58,7 +64,7 @@ class ServerGrowthIT {
 
     @Test
     void resumesWithOneOfTwoMachines(@TempDir Path directory) throws Exception {
-        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE, SHORT_HISTORY)) {
             Machine first = cluster.found(1);
             cluster.startLoad();
             Machine second = cluster.join(1);
@@ -84,7 +90,7 @@ class ServerGrowthIT {
 
     @Test
     void rotatesTheAuthorityOfThreeMachines(@TempDir Path directory) throws Exception {
-        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE)) {
+        try (ServerCluster cluster = new ServerCluster(directory, SHORT_LEASE, SHORT_HISTORY)) {
             cluster.useSecret();
             TestServer first = cluster.found(1).server();
             cluster.admit(cluster.join(1));
@@ -112,7 +118,6 @@ class ServerGrowthIT {
 
     private static void addDisks(ServerCluster cluster, Machine machine, int count)
             throws Exception {
-        machine.server().stop();
         machine.server().addDisks(count);
         machine.start();
         cluster.admit(machine);
