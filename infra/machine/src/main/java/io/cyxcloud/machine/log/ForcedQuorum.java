@@ -136,8 +136,7 @@ public final class ForcedQuorum {
             BrokerDirectory directory = new BrokerDirectory(disk.log());
             int id = directory.hasDamagedIdentity() ? -1 : directory.nodeId().orElse(-1);
             if (id >= 0
-                    && disk.holdsLog(roster)
-                    && ForeignReplicas.hasCurrent(disk, roster)
+                    && ForeignReplicas.hasUsable(disk, roster)
                     && LogLayout.state(roster, id) != DiskState.RETIRED
                     && LogStamps.read(disk) >= LogStamps.recorded(roster, disk)) {
                 // Not through Kafka, which would cut a damaged log before others can use it.

@@ -35,6 +35,11 @@ public final class ForeignReplicas {
         }
     }
 
+    /** Returns whether a disk has such a replica, and the roster allows its use. */
+    static boolean hasUsable(Disk disk, Roster roster) {
+        return disk.holdsLog(roster) && hasCurrent(disk, roster);
+    }
+
     /** Describes the replicas that were set aside on a disk, one per line. */
     public static List<String> warnings(Disk disk) {
         return kept(disk).stream().map(ForeignReplicas::describe).toList();

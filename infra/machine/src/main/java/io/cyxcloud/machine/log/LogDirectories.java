@@ -82,8 +82,7 @@ final class LogDirectories {
         List<Disk> healthy = disks.healthy();
         if (roster.current().members().size() == 1
                 && healthy.stream()
-                        .filter(disk -> disk.holdsLog(roster.current()))
-                        .noneMatch(disk -> ForeignReplicas.hasCurrent(disk, roster.current()))) {
+                        .noneMatch(disk -> ForeignReplicas.hasUsable(disk, roster.current()))) {
             throw new OperatorException(
                     "none of the disks has a replica of the log. Add the missing disks to the"
                             + " command, or run 'cyxcloud recover' with all disks");
