@@ -12,6 +12,7 @@ import io.cyxcloud.shardstore.reconcile.DamageCheck;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -31,6 +32,9 @@ public record Disk(Path root, DiskLabel label) {
     static final String SHARDS = "shards";
     static final String LOG = "log";
     static final String STATE = "state";
+
+    /** Matches what the server itself appends to the name of a role's directory. */
+    private static final String OWN_SUFFIX = "(|\\.deleted|\\.set-aside-\\d+)";
 
     /** Returns the disk in a directory, for offline tools; empty if it has no intact label. */
     public static Optional<Disk> in(Path directory) {
@@ -55,13 +59,7 @@ public record Disk(Path root, DiskLabel label) {
 
     /** Needs no intact label, and assumes nothing about the other fields of a newer one. */
     static Optional<String> formatProblem(Path directory) {
-        Stream<Path> ofRoles =
-                Stream.of(SHARDS, LOG)
-                        .flatMap(role ->
-                                Stream.ofNullable(directory.resolve(role).toFile().listFiles()))
-                        .flatMap(Stream::of)
-                        .map(File::toPath);
-        return Stream.concat(Stream.of(directory), ofRoles)
+        return Stream.concat(Stream.of(directory), entries(directory, SHARDS, LOG))
                 .flatMap(marked -> DataFormat.problemIn(marked).stream())
                 .findFirst()
                 .or(() -> DiskLabel.formatIn(directory).flatMap(DataFormat.LAYOUT::problem))
@@ -128,6 +126,24 @@ public record Disk(Path root, DiskLabel label) {
     /** Returns the parent of the state stores, which one disk of each machine holds. */
     public Path state() {
         return root.resolve(STATE).resolve(name().toString());
+    }
+
+    /**
+     * Returns what lies beside the roles' directories under another name, such as a copy from
+     * another disk. Nothing uses or deletes it. Blocks.
+     */
+    public List<Path> strays() {
+        return entries(root, SHARDS, LOG, STATE)
+                .filter(entry -> !entry.toFile().getName().matches(name() + OWN_SUFFIX))
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<Path> entries(Path root, String... roles) {
+        return Stream.of(roles)
+                .flatMap(role -> Stream.ofNullable(root.resolve(role).toFile().listFiles()))
+                .flatMap(Stream::of)
+                .map(File::toPath);
     }
 
     /** Returns the entry that has this disk's name. */

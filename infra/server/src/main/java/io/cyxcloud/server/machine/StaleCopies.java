@@ -2,14 +2,20 @@ package io.cyxcloud.server.machine;
 
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds the log replicas and state stores that a purge would miss, because nothing runs on them any
- * more. They are deleted soon after their disk works again. Blocking.
+ * more. They are deleted soon after their disk works again, unless they are under another name.
+ * Blocking.
  */
 final class StaleCopies {
     private StaleCopies() {}
@@ -31,6 +37,12 @@ final class StaleCopies {
             if (!stateDisk.equals(Optional.of(disk)) && !StateDisk.isDiscarded(disk)) {
                 return Optional.of(disk.name() + " has unused state stores");
             }
+            for (Path stray : disk.strays()) {
+                if (mayHoldData(stray)) {
+                    return Optional.of(
+                            "%s is not used, and may hold purged data. Delete it".formatted(stray));
+                }
+            }
         }
         return machine.knownDisks().stream()
                 .filter(known ->
@@ -42,5 +54,14 @@ final class StaleCopies {
                                 .formatted(
                                         machine.nameOf(absent),
                                         absent.state().isMember() ? "is down" : "was replaced"));
+    }
+
+    /** A role that was still stopping may have left empty directories on a replacement disk. */
+    private static boolean mayHoldData(Path tree) {
+        try (Stream<Path> paths = Files.walk(tree)) {
+            return paths.anyMatch(path -> !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS));
+        } catch (IOException | UncheckedIOException e) {
+            return true;
+        }
     }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StaleCopiesTest {
     private final MachineIdentity machine = new MachineIdentity(new UUID(0, 1), 1, new UUID(0, 2));
@@ -70,6 +71,18 @@ class StaleCopiesTest {
         Files.move(second.state(), second.state().resolveSibling("m1-d2.deleted"));
         assertThat(find(first, second)).contains("m1-d2 has unused state stores");
         StateDisk.discard(second);
+        assertThat(find(first, second)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"state/m1-d2", "state/m1-d1.old", "log/m1-d11", "log/copy", "shards/m2-d1"})
+    void aCopyUnderAnotherNameCountsUntilItsFilesAreDeleted(String name) throws IOException {
+        Path stray = first.root().resolve(name);
+        Path file = Files.createFile(Files.createDirectories(stray.resolve("a")).resolve("b"));
+        assertThat(find(first, second))
+                .contains(stray + " is not used, and may hold purged data. Delete it");
+        Files.delete(file);
         assertThat(find(first, second)).isEmpty();
     }
 
