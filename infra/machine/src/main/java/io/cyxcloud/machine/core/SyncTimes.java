@@ -21,7 +21,12 @@ public record SyncTimes(long sustainedMs, long peakMs) {
 
     /** Compares with the other disk's peak, so that a load on all disks makes none of them slow. */
     public boolean isSlowBeside(SyncTimes other) {
-        return sustainedMs >= Math.max(SLOW_MS, SLOW_FACTOR * other.peakMs);
+        return isSlowBeside(other, SLOW_MS);
+    }
+
+    /** Does the same with another limit in the place of {@link #SLOW_MS}. */
+    public boolean isSlowBeside(SyncTimes other, long limitMs) {
+        return sustainedMs >= Math.max(limitMs, SLOW_FACTOR * other.peakMs);
     }
 
     /**

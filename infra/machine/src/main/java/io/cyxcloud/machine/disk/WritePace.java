@@ -27,9 +27,12 @@ final class WritePace {
     static final int QUICK_SYNCS = 3;
 
     /**
-     * The limit for any disk; {@link SyncTimes} has a lower one for those of the log. It leaves
-     * room for a sync that queues behind nine others on a slow hard disk.
+     * The limit for a disk whose log replica can move to another. A request waits for up to two
+     * commits of the folds, or about 40 syncs, so each would take up to 6 s from here on.
      */
+    static final long LOG_SLOW_MS = 150;
+
+    /** The limit for any disk. It lets a sync queue behind nine others on a slow hard disk. */
     static final long VERY_SLOW_MS = 500;
 
     private static final int VERY_SLOW_FACTOR = 50;
@@ -105,11 +108,10 @@ final class WritePace {
 
     private boolean isSlowBeside(WritePace other, boolean hasSpare) {
         SyncTimes own = times();
-        boolean isVerySlow = own.sustainedMs() >= VERY_SLOW_MS;
-        return (isVerySlow
-                        && own.sustainedMs()
-                                >= VERY_SLOW_FACTOR * Collections.min(other.recentMs()))
-                || (isAwaited() && own.isSlowBeside(other.times()) && (hasSpare || isVerySlow));
+        long limitMs = Math.max(VERY_SLOW_MS, VERY_SLOW_FACTOR * Collections.min(other.recentMs()));
+        return own.sustainedMs() >= limitMs
+                || (isAwaited()
+                        && own.isSlowBeside(other.times(), hasSpare ? LOG_SLOW_MS : VERY_SLOW_MS));
     }
 
     boolean isAwaited() {

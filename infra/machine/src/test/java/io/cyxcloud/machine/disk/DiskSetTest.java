@@ -10,7 +10,6 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
-import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.process.DirectoryTree;
@@ -442,9 +441,10 @@ class DiskSetTest {
             DiskMonitor monitor = start("a", "b", other.toString()).disks.monitor();
             Set<DiskName> quick = Set.of(new DiskName(1, 1));
             Set<DiskName> slow = Set.of(new DiskName(1, 3));
-            long syncMs = isAwaited ? SyncTimes.SLOW_MS : WritePace.VERY_SLOW_MS;
+            long syncMs = isAwaited ? WritePace.LOG_SLOW_MS : WritePace.VERY_SLOW_MS;
             Map<DiskName, Long> awaited = Map.of(new DiskName(1, isAwaited ? 3 : 1), 0L);
-            slowDownLastDisk(monitor, SyncTimes.SLOW_MS, new DiskSet.LogUse(0, Map.of(), quick));
+            slowDownLastDisk(
+                    monitor, WritePace.LOG_SLOW_MS, new DiskSet.LogUse(0, Map.of(), quick));
             slowDownLastDisk(monitor, syncMs, new DiskSet.LogUse(0, awaited, slow));
             assertThat(events).isEmpty();
             monitor.judgePace(monitor.filled().getLast(), new DiskSet.LogUse(0, awaited, quick));

@@ -64,7 +64,9 @@ class WritePaceTest {
         for (int otherMs : new int[] {0, 8, 50, 80}) {
             assertThat(btrfs.isSlow(List.of(synced(9, otherMs)), true)).isTrue();
         }
-        assertThat(awaited(249, 249, 249, 249, 249).isSlow(List.of(synced(9, 0)), true)).isFalse();
+        assertThat(awaited(150, 150, 150, 150, 150).isSlow(List.of(synced(9, 30)), true)).isTrue();
+        assertThat(awaited(150, 150, 150, 150, 150).isSlow(List.of(synced(9, 31)), true)).isFalse();
+        assertThat(awaited(149, 149, 149, 149, 149).isSlow(List.of(synced(9, 0)), true)).isFalse();
         assertThat(awaited(900, 900, 20, 900, 900).isSlow(List.of(synced(9, 0)), true)).isFalse();
     }
 
