@@ -26,6 +26,7 @@ import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.PartReference;
+import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.object.WriteCondition.IfAbsent;
 import io.cyxcloud.events.value.Bytes;
@@ -63,6 +64,9 @@ public final class RandomCommands {
                                     List.of(EventType.OBJECT_CREATED),
                                     null,
                                     null)));
+
+    /** Keeps the stream ids of parts apart from those of objects. */
+    private static final int PART_STREAMS = 3_000_000;
 
     private final Random random;
     private final String keySuffix;
@@ -149,6 +153,19 @@ public final class RandomCommands {
         return new Lifecycle(List.of(rule), TransitionMinimum.ALL_STORAGE_CLASSES_128K, 1);
     }
 
+    /**
+     * Returns a part with a stream of its own, as a gateway would. A shared stream could be
+     * committed again after its collection, which leases rule out.
+     */
+    private UploadPart part(int number) {
+        return UploadPart.ofOneStream(
+                1 + random.nextInt(2),
+                Given.etag(random.nextInt(2)),
+                5_000,
+                Map.of(),
+                Given.stream(PART_STREAMS + number, 5 << 20));
+    }
+
     public ObjectCommand command(int number) {
         var id = Given.command(1_000_000 + number);
         String key = "k" + random.nextInt(4) + keySuffix;
@@ -157,14 +174,7 @@ public final class RandomCommands {
             case 12, 13, 14, 15, 16, 17 -> versionCommand(id, key, number);
             case 0 -> new DeleteObject(id, Given.BUCKET, key, new Always(), number, null, false);
             case 1, 2 -> new StartUpload(id, Given.BUCKET, key, upload, Given.TEMPLATE, number);
-            case 3, 4, 5 ->
-                    new CommitPart(
-                            id,
-                            Given.BUCKET,
-                            key,
-                            upload,
-                            Given.part(1 + random.nextInt(2), random.nextInt(2), 5 << 20),
-                            false);
+            case 3, 4, 5 -> new CommitPart(id, Given.BUCKET, key, upload, part(number), false);
             case 6, 7 ->
                     new CompleteUpload(
                             id,
