@@ -235,12 +235,18 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
-        <configuration><argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace><groups>${test.tags}</groups></configuration>
+        <configuration>
+          <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace>
+          <!-- Tests use file names outside ASCII. -->
+          <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
+          <groups>${test.tags}</groups>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
         <configuration>
           <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
+          <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
           <!-- The default order depends on the file system. -->
           <runOrder>alphabetical</runOrder>
           <groups>${test.tags}</groups>
