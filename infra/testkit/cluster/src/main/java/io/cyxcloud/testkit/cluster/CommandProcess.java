@@ -38,6 +38,14 @@ public final class CommandProcess implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     }
 
+    /** Starts a bash script, in which {@code $0} is the real launcher, and returns at once. */
+    public static CommandProcess script(Path output, String script, String... arguments)
+            throws IOException {
+        List<String> shell = List.of("bash", "-ec", script);
+        return new CommandProcess(
+                output, TestInstallation.command(shell, List.of(), List.of(arguments)));
+    }
+
     /**
      * Starts a role's command. Its configuration and output are NAME.yaml and NAME.out in the
      * directory.
