@@ -84,6 +84,10 @@ final class CopyArguments {
         }
         TransferLocation into =
                 !recursive && isDirectory(target) ? target.resolve(source.fileName()) : target;
+        if (!recursive && into instanceof Local(var path) && Files.isSymbolicLink(path)) {
+            throw new OperatorException(
+                    path + " is a link; name the file that it leads to, or use 'cyxcloud cat'");
+        }
         long sizeBytes = items.stream().mapToLong(TransferItem::sizeBytes).sum();
         try (TransferProgress progress = Terminal.progress(spec, items.size(), sizeBytes)) {
             Moves moves = new Moves(transfers, fate == Source.DELETED_ACCEPTING_LOSS);

@@ -513,6 +513,40 @@ class TransfersTest {
         assertThat(file).hasContent("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0600, 0440, 0755, 0666, 06755})
+    void aDownloadKeepsTheModeButNoSpecialBits(int mode) throws IOException {
+        objects.put("key", "new");
+        Files.setAttribute(Files.writeString(file, "old"), "unix:mode", mode);
+
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+
+        assertThat(file).hasContent("new");
+        assertThat((int) Files.getAttribute(file, "unix:mode") & 07777).isEqualTo(mode & 0777);
+        assertUnchanged(BUCKET, new Local(tree));
+    }
+
+    @Test
+    void aDownloadReplacesNoPipe() throws Exception {
+        objects.put("key", "1");
+        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
+
+        transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress);
+
+        assertThat(errors.toString()).contains("not a regular file");
+        assertThat(Files.isRegularFile(file)).isFalse();
+    }
+
+    @Test
+    void aFileWithoutASizeIsNotUploadedEmpty() throws IOException {
+        Files.createSymbolicLink(file, Path.of("/proc/version"));
+
+        transfers.copy(new Local(tree), BUCKET, items(new Local(tree)), progress);
+
+        assertThat(errors.toString()).contains("reports no size");
+        assertThat(objects).isEmpty();
+    }
+
     @Test
     void deletingAnotherHardLinkIsNoFailure() throws IOException {
         objects.put("key", "1");
