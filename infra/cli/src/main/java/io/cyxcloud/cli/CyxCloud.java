@@ -168,7 +168,13 @@ public final class CyxCloud {
 
     public static void main(String[] arguments) {
         VectorModule.load();
-        int status = commandLineFor(arguments).execute(arguments);
+        CommandLine line = commandLineFor(arguments);
+        int status = line.execute(arguments);
+        line.getOut().flush();
+        if (System.out.checkError()) {
+            System.err.println("cyxcloud: cannot write to standard output; any changes were made");
+            status = Math.max(status, EXIT_FAILURE);
+        }
         ClassArchive.onExit(status == 0);
         System.exit(status);
     }
@@ -241,6 +247,7 @@ public final class CyxCloud {
             requireNoOwnArguments(last);
             last = last.subcommand();
         }
+        requireNoEmptyArgument(last);
         // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
         boolean callable = command instanceof Runnable || command instanceof Callable;
@@ -255,10 +262,24 @@ public final class CyxCloud {
         return new CommandLine.RunLast().execute(result);
     }
 
+    /** An unset shell variable must not select the working directory, or every key. */
+    private static void requireNoEmptyArgument(ParseResult command) {
+        for (ArgSpec given : command.matchedArgs()) {
+            if (given.originalStringValues().contains("")) {
+                throw new ParameterException(
+                        command.commandSpec().commandLine(), name(given) + " cannot be empty");
+            }
+        }
+    }
+
+    private static String name(ArgSpec argument) {
+        return argument instanceof OptionSpec one ? one.longestName() : argument.paramLabel();
+    }
+
     /** Rejects the arguments that precede a subcommand, which would ignore them. */
     private static void requireNoOwnArguments(ParseResult group) {
         for (ArgSpec given : group.matchedArgs()) {
-            String name = given instanceof OptionSpec one ? one.longestName() : given.paramLabel();
+            String name = name(given);
             boolean isHelp =
                     given instanceof OptionSpec one && (one.usageHelp() || one.versionHelp());
             if (!isHelp && !name.equals("--verbose")) {

@@ -243,6 +243,20 @@ class CyxCloudTest {
                 .containsPattern("\\{\"state\":\"valid\",.*\"holder\":\"cyx://disk/n1\"}");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "mirror|--delete|s3://bucket|, TO",
+        "mv|-r||s3://bucket, FROM",
+        "log|export|--to|, --to",
+        "cat|--version-id=|s3://bucket/key, --version-id",
+        "ls|--endpoint|, --endpoint",
+        "status|--data|, --data"
+    })
+    void anEmptyArgumentIsAUsageError(String arguments, String name) {
+        assertThat(run(arguments.split("\\|", -1))).isEqualTo(2);
+        assertThat(err.toString()).contains(name + " cannot be empty");
+    }
+
     private int run(String... arguments) {
         CommandLine line = CyxCloud.commandLineFor(arguments);
         line.setOut(new PrintWriter(out, true));
@@ -256,7 +270,9 @@ class CyxCloudTest {
         "--address=:9002, --port and --address",
         "--console-address=:http, --console-address",
         "--console-address=:9000, different ports",
-        "d{1..4}, three dots"
+        "d{1..4}, three dots",
+        "d\ud83d\udce6, above U+FFFF",
+        "--metadata-dir=d\ud83d\udce6, above U+FFFF"
     })
     void badServerArgumentsCreateNothing(String argument, String message, @TempDir Path parent) {
         assertThat(run("server", "--port=9000", parent + "/d{1...2}", argument)).isEqualTo(1);

@@ -20,12 +20,8 @@ import io.cyxcloud.runtime.context.LogHistory;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.log.BrokerLink;
-import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -73,11 +69,7 @@ public final class EventsCommand implements Callable<Integer> {
 
     @Mixin private AdminOptions admin = new AdminOptions();
 
-    private final PrintStream out =
-            new PrintStream(
-                    new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)),
-                    false,
-                    StandardCharsets.UTF_8);
+    private final PrintStream out = System.out;
 
     private boolean hasHeader; // guarded by out
 
@@ -99,8 +91,6 @@ public final class EventsCommand implements Callable<Integer> {
             } else {
                 selected.forEach(topic -> drain(access, topic, start));
             }
-        } finally {
-            out.flush();
         }
         return 0;
     }
@@ -239,7 +229,6 @@ public final class EventsCommand implements Callable<Integer> {
                 printer(
                         topic,
                         () -> {
-                            out.flush();
                             if (out.checkError()) {
                                 tail.close();
                             }

@@ -32,6 +32,17 @@ public record MachineOptions(
         directories = List.copyOf(directories);
         metadataDirectories = List.copyOf(metadataDirectories);
         environment = Map.copyOf(environment);
+        directories.forEach(MachineOptions::requireUsableName);
+        metadataDirectories.forEach(MachineOptions::requireUsableName);
+    }
+
+    /** RocksJava 10.1.3 passes paths in JNI's modified UTF-8, which differs above U+FFFF. */
+    private static void requireUsableName(Path directory) {
+        String name = directory.toAbsolutePath().toString();
+        if (name.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new OperatorException(
+                    name + " has a character above U+FFFF, such as an emoji; rename the directory");
+        }
     }
 
     /** Returns the options of a machine that joins no cluster, in this process's environment. */

@@ -6,25 +6,28 @@ import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the real launcher with names outside ASCII, which the JVM decodes by the locale. */
+/** Runs the real launcher with unusual locales, standard streams and file modes. */
 @ExtendWith(SharedCluster.class)
-class LocalesIT {
+class ProcessEnvironmentIT {
     /** Ends with the replacement character, which is a valid part of a key. */
     private static final String KEY = "\u00e4\u5199\ufffd";
 
     @TempDir private Path directory;
     private final TestCluster cluster;
 
-    LocalesIT(TestCluster cluster) {
+    ProcessEnvironmentIT(TestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -55,6 +58,50 @@ class LocalesIT {
 
         assertThat(run(1, objects, command)).contains(name + " is not valid UTF-8 text");
         assertThat(objects.keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ">/dev/full \"$0\" ls $to",
+                ">&- \"$0\" ls $to",
+                ">/dev/full \"$0\" cat $to/key",
+                ">/dev/full \"$0\" events --json"
+            })
+    void failsIfItsOutputIsLost(String command, TestBucketClient objects) throws IOException {
+        objects.put("key", 1);
+
+        assertThat(run(1, objects, command)).containsOnlyOnce("cannot write to standard output");
+    }
+
+    @Test
+    void uploadsNothingFromAClosedInput(TestBucketClient objects) throws IOException {
+        assertThat(run(1, objects, "<&- \"$0\" cp /dev/stdin $to/key"))
+                .contains("not a regular file");
+        assertThat(objects.keys()).isEmpty();
+    }
+
+    @Test
+    void keepsALinkThatIsNamedAsTheTarget(TestBucketClient objects) throws IOException {
+        objects.put("key", 1);
+
+        assertThat(run(1, objects, "ln -s /dev/stdout link; \"$0\" mv $to/key link"))
+                .contains("is a link");
+
+        assertThat(directory.resolve("link")).isSymbolicLink();
+        assertThat(objects.keys()).containsExactly("key");
+    }
+
+    @Test
+    void createsNoDiskThatEveryoneCanWrite() throws IOException {
+        Path data = directory.resolve("data");
+        String script = "umask 0; exec \"$0\" dev --data \"$1\" --port=" + TestPorts.next();
+        try (var server =
+                CommandProcess.script(directory.resolve("output"), script, data.toString())) {
+            server.await(() -> Files.exists(data.resolve("d1/lock")));
+            assertThat(Files.getPosixFilePermissions(data.resolve("d1")))
+                    .doesNotContain(PosixFilePermission.OTHERS_WRITE);
+        }
     }
 
     private String run(int exitCode, TestBucketClient objects, String command) throws IOException {
