@@ -527,6 +527,45 @@ class TransfersTest {
     }
 
     @Test
+    void aLinkInPlaceOfThePartialFileIsNotFollowed(@TempDir Path outside) throws IOException {
+        objects.put("key", "new");
+        Files.setAttribute(Files.writeString(file, "old"), "unix:mode", 0666);
+        Path other = Files.writeString(outside.resolve("other"), "private");
+        FileStamp before = FileStamp.read(other);
+        atRead.set(() -> {
+            try (var partials = Files.newDirectoryStream(tree, ".*.part")) {
+                for (Path partial : partials) {
+                    Files.delete(partial);
+                    Files.createSymbolicLink(partial, other);
+                }
+            }
+        });
+
+        assertThatThrownBy(() ->
+                        transfers.copy(
+                                new Remote("bucket", "key"),
+                                new Local(file),
+                                items(BUCKET).iterator().next(),
+                                progress))
+                .hasMessageContaining("another program");
+
+        assertThat(FileStamp.read(other)).isEqualTo(before);
+        assertThat(file).hasContent("old");
+    }
+
+    @Test
+    void aFileInPlaceOfALinkGrantsNoMoreThanItsTarget(@TempDir Path outside) throws IOException {
+        objects.put("key", "new");
+        Path other = Files.writeString(outside.resolve("other"), "old");
+        Files.createSymbolicLink(file, Files.setAttribute(other, "unix:mode", 0640));
+
+        assertThat(mirror(BUCKET, new Local(tree))).isOne();
+
+        assertThat((int) Files.getAttribute(file, "unix:mode") & 07777).isEqualTo(0600);
+        assertThat(other).hasContent("old");
+    }
+
+    @Test
     void aDownloadReplacesNoPipe() throws Exception {
         objects.put("key", "1");
         assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();

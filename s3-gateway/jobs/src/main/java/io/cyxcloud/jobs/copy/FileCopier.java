@@ -16,17 +16,13 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
@@ -106,8 +102,8 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     }
 
     /**
-     * Downloads a version. The file appears under its name when it is complete and synced, with the
-     * permissions of the file that it replaces. It never replaces a device, a pipe or a socket.
+     * Downloads a version. The file appears under its name when it is complete and synced. It
+     * grants no more than the file that it replaces, and never replaces a device, pipe or socket.
      */
     public ContentMatch download(RemoteVersion version, Path file, long modifiedMs)
             throws IOException {
@@ -119,56 +115,20 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                         ? ContentPart.split(
                                 version.listed().sizeBytes(), Long.MAX_VALUE, version.checksums())
                         : uploaded;
-        boolean replaces = Files.isRegularFile(absolute);
-        if (!replaces && Files.exists(absolute)) {
-            throw new FileSystemException(file.toString(), null, "it is not a regular file");
-        }
-        Path name = absolute.resolveSibling("." + UUID.randomUUID() + ".part");
-        Path partial =
-                replaces ? Files.createFile(name, DurableFiles.OWNER_ONLY) : Files.createFile(name);
-        try {
+        try (PartialFile partial = PartialFile.create(absolute)) {
             ParallelKeys.forEach(
                     parts.stream().filter(part -> part.sizeBytes() > 0).toList(),
                     context.partsInFlightMax(),
-                    part -> Retries.of(_ -> receive(version.listed(), part, partial)));
-            Files.setLastModifiedTime(partial, FileTime.fromMillis(modifiedMs));
-            if (replaces) {
-                copyPermissions(absolute, partial);
-            }
-            FileStamp written = FileStamp.read(partial);
-            DurableFiles.move(partial, absolute);
+                    part -> Retries.of(_ -> receive(version.listed(), part, partial.content())));
+            Files.setLastModifiedTime(partial.content(), FileTime.fromMillis(modifiedMs));
+            FileStamp written = FileStamp.read(partial.content());
+            partial.commit();
             // The rename changes the ctime. Any other difference is the work of another writer.
             FileStamp moved = FileStamp.read(absolute);
             return new ContentMatch(
                     List.of(version.listed().etag()),
                     moved.equalsButCtime(written) ? moved : written);
-        } finally {
-            Files.deleteIfExists(partial);
         }
-    }
-
-    /** Copies the mode and the ACL, and the owner and the group if this process may. */
-    private static void copyPermissions(Path from, Path to) throws IOException {
-        // Java cannot read a POSIX ACL, without which the mode may grant more.
-        Process copy =
-                new ProcessBuilder(
-                                "cp",
-                                "--attributes-only",
-                                "--preserve=mode,ownership",
-                                from.toString(),
-                                to.toString())
-                        .start();
-        String error = new String(copy.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (copy.onExit().join().exitValue() != 0) {
-            throw new FileSystemException(
-                    from.toString(), null, "cannot keep its permissions: " + error.strip());
-        }
-        Set<PosixFilePermission> mode = Files.getPosixFilePermissions(to);
-        if (!Files.getAttribute(from, "unix:gid").equals(Files.getAttribute(to, "unix:gid"))) {
-            mode.removeIf(permission -> permission.name().startsWith("GROUP_"));
-        }
-        Files.setPosixFilePermissions(
-                to, mode); // also clears the set-user-ID and set-group-ID bits
     }
 
     private long receive(ListedKeyVersion version, ContentPart part, Path file) throws IOException {
