@@ -148,6 +148,9 @@ public final class CyxCloud {
     /** The command that describes all other commands. */
     private static final String NEEDS_ALL_COMMANDS = "completion";
 
+    /** The commands whose output is a log, and not their result. */
+    private static final Set<String> DAEMONS = Set.of("server", "dev", "role");
+
     private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
 
     private static final int EXIT_FAILURE = 1;
@@ -168,13 +171,7 @@ public final class CyxCloud {
 
     public static void main(String[] arguments) {
         VectorModule.load();
-        CommandLine line = commandLineFor(arguments);
-        int status = line.execute(arguments);
-        line.getOut().flush();
-        if (System.out.checkError()) {
-            System.err.println("cyxcloud: cannot write to standard output; any changes were made");
-            status = Math.max(status, EXIT_FAILURE);
-        }
+        int status = commandLineFor(arguments).execute(arguments);
         ClassArchive.onExit(status == 0);
         System.exit(status);
     }
@@ -259,7 +256,17 @@ public final class CyxCloud {
             }
             return helpExitCode;
         }
-        return new CommandLine.RunLast().execute(result);
+        int status = new CommandLine.RunLast().execute(result);
+        CommandLine line = last.commandSpec().commandLine();
+        line.getOut().flush();
+        boolean isDaemon =
+                result.hasSubcommand()
+                        && DAEMONS.contains(result.subcommand().commandSpec().name());
+        if (!isDaemon && System.out.checkError()) {
+            line.getErr().println("cyxcloud: cannot write to standard output");
+            return Math.max(status, EXIT_FAILURE);
+        }
+        return status;
     }
 
     /** An unset shell variable must not select the working directory, or every key. */

@@ -3,8 +3,11 @@ package io.cyxcloud.cli.disks;
 import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.PemFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,11 @@ public final class JoinTokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (file != null
+                && Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new OperatorException("--to " + file + " is not a regular file");
+        }
         String token =
                 options.call(ClusterApi.JOIN_TOKEN, new ClusterApi.Invitation(expires)).token();
         if (file == null) {

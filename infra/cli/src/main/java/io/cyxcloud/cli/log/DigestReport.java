@@ -72,6 +72,9 @@ final class DigestReport {
             throw new OperatorException(
                     "expected the output of 'cyxcloud log digest --json': " + e.getMessage(), e);
         }
+        if (digests.isEmpty()) {
+            throw new OperatorException("expected digests from 'cyxcloud log digest --json'");
+        }
         return digests;
     }
 

@@ -93,10 +93,19 @@ final class AwsSettings {
                                         .flatMap(services -> services.property("s3.endpoint_url")))
                         .or(() -> property("endpoint_url"))
                         .map(AwsSettings::url);
-        if (found.isEmpty() && given.profile() != null) {
+        if (found.isPresent()) {
+            return found;
+        }
+        // Otherwise a command that is meant for another cluster would run on the local one.
+        if (given.profile() != null || variable("AWS_PROFILE").isPresent()) {
             throw new OperatorException(
-                    "the profile '%s' has no endpoint_url. Add one, or give the endpoint as an option"
+                    "the profile '%s' has no endpoint_url. Add one, give the endpoint as an option, or select a local cluster with --data"
                             .formatted(profileName));
+        }
+        for (String name : List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL", "AWS_PROFILE")) {
+            if (environment.containsKey(name)) {
+                throw new OperatorException(name + " is empty. Unset it to use the local cluster");
+            }
         }
         return found;
     }

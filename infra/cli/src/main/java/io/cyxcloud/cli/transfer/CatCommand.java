@@ -55,7 +55,7 @@ public final class CatCommand implements Callable<Integer> {
             for (int count = content.read(buffer); count >= 0; count = content.read(buffer)) {
                 System.out.write(buffer, 0, count);
                 if (System.out.checkError()) {
-                    return 1; // CyxCloud.main reports it
+                    return 1; // the caller reports it
                 }
             }
         }

@@ -33,8 +33,10 @@ class DigestReportTest {
         assertThatThrownBy(() -> DigestReport.parse("{\"a\": 1}"))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("cyxcloud log digest --json");
-        assertThatThrownBy(() -> DigestReport.parse("no json"))
-                .isInstanceOf(OperatorException.class);
+        for (String text : List.of("no json", "", "[]", "{}", "7")) {
+            assertThatThrownBy(() -> DigestReport.parse(text))
+                    .isInstanceOf(OperatorException.class);
+        }
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class AwsSettingsTest {
             throws IOException {
         Files.writeString(
                 home.resolve("config"),
-                "[profile p]\nendpoint_url=http://p\nregion=rp\naws_access_key_id=k\naws_secret_access_key=s\naws_session_token=t\n");
+                "[profile p]\nendpoint_url=http://p\nregion=rp\naws_access_key_id=k\naws_secret_access_key=s\naws_session_token=t\n[profile bare]\nregion=r\n");
         Map<String, String> all = new HashMap<>(variables);
         all.putAll(Map.of("HOME", home.toString(), "AWS_CONFIG_FILE", "~/config"));
         return new AwsSettings(new AwsSettings.Given(null, profile, null, null), all);
@@ -37,6 +38,16 @@ class AwsSettingsTest {
         assertThat(settings("p", both).endpoint()).contains(URI.create("http://s"));
         assertThat(settings("p", AwsSettings.profileOnly(both)).endpoint())
                 .contains(URI.create("http://p"));
+    }
+
+    @Test
+    void anIncompleteSelectionNeverMeansTheLocalCluster() {
+        assertThatThrownBy(() -> settings(null, Map.of("AWS_PROFILE", "bare")).endpoint())
+                .hasMessageContaining("has no endpoint_url");
+        for (String name : List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL", "AWS_PROFILE")) {
+            assertThatThrownBy(() -> settings(null, Map.of(name, "")).endpoint())
+                    .hasMessageContaining(name + " is empty");
+        }
     }
 
     @Test

@@ -3,11 +3,13 @@ package io.cyxcloud.e2e.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.testkit.cluster.CommandProcess;
+import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.testkit.cluster.TestPorts;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -88,19 +90,23 @@ class ProcessEnvironmentIT {
         assertThat(run(1, objects, "ln -s /dev/stdout link; \"$0\" mv $to/key link"))
                 .contains("is a link");
 
+        assertThat(run(1, objects, "\"$0\" join-token --to link")).contains("not a regular file");
+
         assertThat(directory.resolve("link")).isSymbolicLink();
         assertThat(objects.keys()).containsExactly("key");
     }
 
     @Test
-    void createsNoDiskThatEveryoneCanWrite() throws IOException {
+    void aServerNeedsNeitherAUmaskNorAnOutput() throws IOException {
         Path data = directory.resolve("data");
-        String script = "umask 0; exec \"$0\" dev --data \"$1\" --port=" + TestPorts.next();
+        String script = "umask 0; exec >&- \"$0\" dev --data \"$1\" --port=" + TestPorts.next();
         try (var server =
                 CommandProcess.script(directory.resolve("output"), script, data.toString())) {
             server.await(() -> Files.exists(data.resolve("d1/lock")));
             assertThat(Files.getPosixFilePermissions(data.resolve("d1")))
                     .doesNotContain(PosixFilePermission.OTHERS_WRITE);
+            server.await(() -> Commands.run(new StringWriter(), "ls", "--data=" + data) == 0);
+            assertThat(server.stop()).as("%s", server.output()).isZero();
         }
     }
 
