@@ -41,6 +41,8 @@ install_for_tests() {
   command -v mkfs.btrfs >/dev/null || missing+=(btrfs-progs)
   { command -v cc && pkgconf --exists fuse3; } &>/dev/null || missing+=(gcc libc6-dev pkgconf libfuse3-dev)
   [[ -z "${CYX_LONG:-}" ]] || missing+=(libfaketime libeatmydata1)
+  # for the permissions of downloads
+  command -v setfacl >/dev/null || missing+=(acl)
   # for the projection
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
   # for the alert rules

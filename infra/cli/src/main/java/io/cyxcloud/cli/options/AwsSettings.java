@@ -81,7 +81,11 @@ final class AwsSettings {
         return rest;
     }
 
-    /** Returns the endpoint, or empty if nothing names one. */
+    /**
+     * Returns the endpoint, or empty if nothing names one.
+     *
+     * @throws OperatorException if a selected profile has none, or a variable for either is empty
+     */
     Optional<URI> endpoint() {
         Optional<URI> found =
                 Optional.ofNullable(given.endpoint())

@@ -45,6 +45,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -566,9 +567,35 @@ class TransfersTest {
     }
 
     @Test
+    @Tag("faults")
+    void aDownloadKeepsTheGroupAndTheAclOnlyOfAnOwnFile() throws Exception {
+        objects.putAll(Map.of("key", "new", "foreign", "new"));
+        var _ =
+                shell(
+                        "echo | tee key foreign; chmod 660 *; chown 5 foreign; chgrp 6 *; setfacl -m u:7:r,g::- key");
+        String before = shell("getfacl key");
+
+        assertThat(mirror(BUCKET, new Local(tree))).isEqualTo(2);
+
+        assertThat(shell("getfacl key")).isEqualTo(before);
+        assertThat(shell("stat -c '%u %g %a' foreign")).isEqualTo("0 0 600\n");
+    }
+
+    private String shell(String script) throws IOException, InterruptedException {
+        Process process =
+                new ProcessBuilder("sh", "-ec", script)
+                        .directory(tree.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    @Test
     void aDownloadReplacesNoPipe() throws Exception {
         objects.put("key", "1");
-        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
+        var _ = shell("mkfifo key");
 
         transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress);
 

@@ -5,7 +5,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,6 +16,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The temporary file of a download. Blocking. Closing deletes it, unless it was committed.
@@ -62,8 +62,8 @@ record PartialFile(Path target, Path name, FileChannel channel, Path content) im
     /** Java does not reveal a channel's descriptor. The path is valid in a child process too. */
     private static Path descriptor(Path name) throws IOException {
         Path directory = Path.of("/proc/self/fd").toRealPath();
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(directory)) {
-            for (Path descriptor : descriptors) {
+        try (Stream<Path> descriptors = Files.list(directory)) {
+            for (Path descriptor : descriptors.toList().reversed()) { // the jars come first
                 try {
                     if (Files.readSymbolicLink(descriptor).endsWith(name.getFileName())) {
                         return descriptor;
@@ -86,6 +86,7 @@ record PartialFile(Path target, Path name, FileChannel channel, Path content) im
         if (Files.isSymbolicLink(name) || !Files.isSameFile(name, content)) {
             throw new FileSystemException(name.toString(), null, "another program has replaced it");
         }
+        channel.close(); // Network file systems may refuse to rename an open file.
         DurableFiles.move(name, target);
     }
 
