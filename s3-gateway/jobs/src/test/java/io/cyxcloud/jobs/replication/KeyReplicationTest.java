@@ -259,7 +259,7 @@ class KeyReplicationTest {
     void aPurgeDuringTheUploadKeepsTheReplicaOutOfTheLog() throws IOException {
         addRules();
         put(FROM, "1");
-        put(TO, "1");
+        put(TO, "2"); // The same content in the same millisecond would be a twin.
         var id = new CommandId(UUID.randomUUID());
         var purge =
                 new PurgeObject(
