@@ -6,7 +6,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -143,7 +145,16 @@ public final class DurableFiles {
         sync(directory);
     }
 
-    private static Path temporarySibling(Path file) {
+    /** Throws if a path is taken by something else than a regular file, such as a device. */
+    public static void requireRegularIfPresent(Path file, LinkOption... options)
+            throws FileSystemException {
+        if (Files.exists(file, options) && !Files.isRegularFile(file, options)) {
+            throw new FileSystemException(file.toString(), null, "it is not a regular file");
+        }
+    }
+
+    /** Returns a new, hidden name for a temporary file in the same directory. */
+    public static Path temporarySibling(Path file) {
         return file.resolveSibling("." + UUID.randomUUID() + ".part");
     }
 

@@ -3,10 +3,8 @@ package io.cyxcloud.cli.disks;
 import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.PemFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -46,10 +44,8 @@ public final class JoinTokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (file != null
-                && Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-                && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new OperatorException("--to " + file + " is not a regular file");
+        if (file != null) {
+            DurableFiles.requireRegularIfPresent(file, LinkOption.NOFOLLOW_LINKS);
         }
         String token =
                 options.call(ClusterApi.JOIN_TOKEN, new ClusterApi.Invitation(expires)).token();

@@ -1,12 +1,12 @@
 package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.file.FilePrograms;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -74,11 +74,7 @@ public final class DirectoryTarget implements SalvageTarget {
             return;
         }
         // Java has no syncfs(2).
-        Process sync = new ProcessBuilder("sync", "-f", directory.toString()).start();
-        String error = new String(sync.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (sync.onExit().join().exitValue() != 0) {
-            throw new OperatorException("the restored files may be incomplete: " + error.strip());
-        }
+        FilePrograms.run("the restored files may be incomplete", directory, "sync", "-f");
     }
 
     @Override

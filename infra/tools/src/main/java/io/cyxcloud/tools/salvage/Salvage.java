@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.object.Encryption;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Packed;
@@ -37,7 +38,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -181,7 +181,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private void restore(FoundVersion version, SalvageTarget target) {
-        Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
+        Path file = DurableFiles.temporarySibling(target.scratch().resolve("object"));
         try {
             switch (version.body()) {
                 case Streamed(List<StreamManifest> streams) -> write(version, streams, file);

@@ -5,6 +5,7 @@ import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.ScratchCodec;
@@ -222,7 +223,7 @@ public final class Mirror {
         if (target instanceof Local(Path root)) {
             // Downloads follow links, so unlike the surplus these are deleted behind links too.
             for (TransferItem item : plan.abandoned()) {
-                Files.deleteIfExists(root.resolve(item.name()));
+                PinnedFile.delete(root.resolve(item.name()));
             }
             remaining = makeWay(copies, plan.surplus());
         }
@@ -273,7 +274,7 @@ public final class Mirror {
                     deleteEmptyDirectories(child);
                 }
             }
-            Files.delete(path);
+            PinnedFile.delete(path);
         }
     }
 

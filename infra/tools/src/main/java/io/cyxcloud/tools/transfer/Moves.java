@@ -6,6 +6,7 @@ import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileStamp;
 import io.cyxcloud.jobs.copy.ListedContent;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.scratch.ScratchCodec;
@@ -169,18 +170,24 @@ public final class Moves {
         long sizeBytes = Objects.requireNonNull(match.file()).sizeBytes();
         ListedContent copy =
                 transfers.target().content(object, match.etags().getFirst(), sizeBytes);
-        Path aside = Files.move(file, aside(file), StandardCopyOption.ATOMIC_MOVE);
+        var _ = PinnedFile.withParent(file, false, parent -> deleteIfEqual(parent, file, copy));
+    }
+
+    private static boolean deleteIfEqual(PinnedFile parent, Path file, ListedContent copy)
+            throws IOException {
+        Path name = aside(file);
+        Path aside =
+                Files.move(parent.entry(file), parent.entry(name), StandardCopyOption.ATOMIC_MOVE);
         try {
             // The rename has changed the ctime, so the upload's stamp proves nothing.
             if (!S3Endpoint.transfer(_ -> copy.matches(aside, FileStamp.read(aside)))) {
                 throw new OperatorException("it changed during the move");
             }
-            Files.delete(aside);
+            return Files.deleteIfExists(aside);
         } catch (IOException | RuntimeException e) {
+            String place = putBack(aside, parent.entry(file)) ? "" : ". It is now " + name;
             throw new OperatorException(
-                    "%s was not deleted: %s%s"
-                            .formatted(file, e.getMessage(), putBack(aside, file)),
-                    e);
+                    "%s was not deleted: %s%s".formatted(file, e.getMessage(), place), e);
         }
     }
 
@@ -192,14 +199,14 @@ public final class Moves {
                         + Long.toHexString(ThreadLocalRandom.current().nextLong()));
     }
 
-    /** Returns a sentence with the file's new name if it cannot have its old one, or else "". */
-    private static String putBack(Path aside, Path file) {
+    /** Returns whether the file has its old name again. */
+    private static boolean putBack(Path aside, Path file) {
         try {
             Files.createLink(file, aside); // Unlike a rename, a link never replaces a file.
             Files.delete(aside);
-            return "";
+            return true;
         } catch (IOException _) {
-            return ". It is now " + aside;
+            return false;
         }
     }
 

@@ -8,6 +8,7 @@ import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.RemoteVersion;
 import io.cyxcloud.jobs.copy.VersionCopier;
@@ -579,7 +580,7 @@ public final class Transfers implements AutoCloseable {
             case Local _ -> {
                 for (TransferItem item : items) {
                     if (location.resolve(item.name()) instanceof Local(Path file)) {
-                        Files.deleteIfExists(file);
+                        PinnedFile.delete(file);
                         deleted.increment();
                     }
                 }

@@ -14,6 +14,7 @@ import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -579,6 +580,71 @@ class TransfersTest {
 
         assertThat(shell("getfacl key")).isEqualTo(before);
         assertThat(shell("stat -c '%u %g %a' foreign")).isEqualTo("0 0 600\n");
+    }
+
+    @ParameterizedTest
+    @Tag("faults")
+    @ValueSource(
+            strings = {
+                "ln -s $0 d; chown -h 5 d",
+                "ln -s $0 d; chown 5 .",
+                "ln -s $0 $0/next; chown -h 5 $0/next; ln -s $0/next d"
+            })
+    void anotherUsersLinkLeadsOnlyToThatUsersFiles(String plant, @TempDir Path outside)
+            throws Exception {
+        Path secret = Files.writeString(outside.resolve("secret"), "old");
+        var _ = shell(plant.replace("$0", outside.toString()));
+        var item = List.of(new TransferItem("d/secret", 3, 0, ""));
+        objects.putAll(Map.of("d/secret", "new", "d/below/key", "new"));
+
+        transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress);
+        transfers.copy(new Local(tree), BUCKET, item, progress);
+        assertThatThrownBy(() -> PinnedFile.delete(tree.resolve("d/secret")))
+                .hasMessageContaining("another user controls the link");
+
+        assertThat(errors.toString().lines().filter(line -> line.contains("another user")))
+                .hasSize(3);
+        assertThat(secret).hasContent("old");
+        assertThat(outside.resolve("below")).doesNotExist();
+        assertThat(objects).containsEntry("d/secret", "new");
+
+        Files.setAttribute(outside, "unix:uid", 5);
+        transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress);
+        assertThat(secret).hasContent("new");
+    }
+
+    @Test
+    void aLinkInPlaceOfADirectoryDoesNotRedirectADownload(@TempDir Path outside)
+            throws IOException {
+        objects.put("d/key", "new");
+        Path directory = Files.createDirectory(tree.resolve("d"));
+        Path other = Files.writeString(outside.resolve("key"), "old");
+        atRead.set(() -> {
+            try (var partials = Files.newDirectoryStream(directory, ".*.part")) {
+                for (Path partial : partials) {
+                    Files.createLink(outside.resolve(partial.getFileName()), partial);
+                    Files.move(directory, tree.resolve("moved"));
+                    Files.createSymbolicLink(directory, outside);
+                    atRead.set(() -> {});
+                }
+            }
+        });
+
+        assertThatThrownBy(() -> transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress))
+                .hasMessageContaining("no longer has the content");
+
+        assertThat(other).hasContent("old");
+        assertThat(tree.resolve("moved/key")).hasContent("new");
+    }
+
+    @Test
+    void aLoopOfLinksIsAFailedCopy() throws IOException {
+        objects.put("key/below", "1");
+        Files.createSymbolicLink(file, file);
+
+        transfers.copy(BUCKET, new Local(tree), items(BUCKET), progress);
+
+        assertThat(errors.toString()).contains(file + "/below: too many levels");
     }
 
     private String shell(String script) throws IOException, InterruptedException {

@@ -49,9 +49,15 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
             throws IOException {
         Map<String, String> headers = ObjectUpload.headers(attributes);
         headers.putAll(overrides);
-        FileStamp before = FileStamp.read(file);
-        FileStamp.exposeMappedWrites(file);
-        try (FileChannel channel = FileChannel.open(file)) {
+        return PinnedFile.with(file, pinned -> upload(file, pinned.path(), key, headers));
+    }
+
+    private ContentMatch upload(Path file, Path content, String key, Map<String, String> headers)
+            throws IOException {
+        DurableFiles.requireRegularIfPresent(content); // Opening a pipe would block.
+        FileStamp before = FileStamp.read(content);
+        FileStamp.exposeMappedWrites(content);
+        try (FileChannel channel = FileChannel.open(content)) {
             if (channel.read(ByteBuffer.allocate(1), before.sizeBytes()) > 0) {
                 throw new FileSystemException(
                         file.toString(), null, "it is growing, or its file system reports no size");
@@ -61,7 +67,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                 new ObjectUpload(bucket, key, headers, Map.of(), context)
                         .run(
                                 ContentPart.split(before.sizeBytes(), WHOLE_BYTES_MAX, Map.of()),
-                                (put, part) -> send(file, before, put, part));
+                                (put, part) -> send(file, content, before, put, part));
         if (!before.equals(FileStamp.read(file))) {
             throw new IOException(
                     file + " keeps changing, so its copy is outdated; copy it again with cp");
@@ -70,7 +76,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
     }
 
     /** Reads the part twice, because not every store accepts a checksum after the body. */
-    private Written send(Path file, FileStamp before, S3Request put, ContentPart part)
+    private Written send(Path file, Path content, FileStamp before, S3Request put, ContentPart part)
             throws IOException {
         AtomicLong unreadBytes = new AtomicLong(part.sizeBytes());
         RawS3Client.Meter meter =
@@ -83,7 +89,7 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
                                 file.toString(), null, "it changed during the copy; try again");
                     }
                 };
-        try (FileChannel channel = FileChannel.open(file)) {
+        try (FileChannel channel = FileChannel.open(content)) {
             Map<String, String> md5 =
                     Map.of("content-md5", checksum(channel, part, ChecksumAlgorithm.MD5));
             return Written.of(
@@ -107,28 +113,29 @@ public record FileCopier(RemoteBucket bucket, CopyContext context) {
      */
     public ContentMatch download(RemoteVersion version, Path file, long modifiedMs)
             throws IOException {
-        Path absolute = file.toAbsolutePath();
-        DurableFiles.createParents(absolute);
         List<ContentPart> uploaded = ContentPart.of(bucket, version);
         List<ContentPart> parts =
                 uploaded.isEmpty()
                         ? ContentPart.split(
                                 version.listed().sizeBytes(), Long.MAX_VALUE, version.checksums())
                         : uploaded;
-        try (PartialFile partial = PartialFile.create(absolute)) {
-            ParallelKeys.forEach(
-                    parts.stream().filter(part -> part.sizeBytes() > 0).toList(),
-                    context.partsInFlightMax(),
-                    part -> Retries.of(_ -> receive(version.listed(), part, partial.content())));
-            Files.setLastModifiedTime(partial.content(), FileTime.fromMillis(modifiedMs));
-            FileStamp written = FileStamp.read(partial.content());
-            partial.commit();
-            // The rename changes the ctime. Any other difference is the work of another writer.
-            FileStamp moved = FileStamp.read(absolute);
-            return new ContentMatch(
-                    List.of(version.listed().etag()),
-                    moved.equalsButCtime(written) ? moved : written);
-        }
+        PinnedFile.Action<FileStamp> fill =
+                partial -> {
+                    ParallelKeys.forEach(
+                            parts.stream().filter(part -> part.sizeBytes() > 0).toList(),
+                            context.partsInFlightMax(),
+                            part ->
+                                    Retries.of(
+                                            _ -> receive(version.listed(), part, partial.path())));
+                    Files.setLastModifiedTime(partial.path(), FileTime.fromMillis(modifiedMs));
+                    return FileStamp.read(partial.path());
+                };
+        FileStamp written =
+                PinnedFile.withParent(file, true, parent -> PartialFile.write(parent, file, fill));
+        // The rename changes the ctime. Any other difference is the work of another writer.
+        FileStamp moved = FileStamp.read(file);
+        return new ContentMatch(
+                List.of(version.listed().etag()), moved.equalsButCtime(written) ? moved : written);
     }
 
     private long receive(ListedKeyVersion version, ContentPart part, Path file) throws IOException {

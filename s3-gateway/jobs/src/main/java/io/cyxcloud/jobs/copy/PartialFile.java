@@ -1,98 +1,64 @@
 package io.cyxcloud.jobs.copy;
 
 import io.cyxcloud.events.file.DurableFiles;
-import java.io.Closeable;
+import io.cyxcloud.events.file.FilePrograms;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Stream;
 
-/**
- * The temporary file of a download. Blocking. Closing deletes it, unless it was committed.
- *
- * @param content reaches the file through its descriptor, because whoever can write to the
- *     directory can put a link in place of {@code name}
- */
-record PartialFile(Path target, Path name, FileChannel channel, Path content) implements Closeable {
-    /** Creates an empty file next to an absolute path, which must be free or a regular file. */
-    static PartialFile create(Path target) throws IOException {
-        String mode = "rw-rw-rw-";
+/** Replaces a file through a temporary one, without granting more than it did. Blocking. */
+final class PartialFile {
+    private PartialFile() {}
+
+    /**
+     * Lets an action fill a new file, and renames that durably to an entry of a directory. The
+     * entry must be free or lead to a regular file.
+     */
+    static <T> T write(PinnedFile directory, Path file, PinnedFile.Action<T> fill)
+            throws IOException {
+        Path target = directory.entry(file);
+        Path name = DurableFiles.temporarySibling(target);
+        int mode = 0666;
         if (Files.exists(target)) {
-            PosixFileAttributes old = Files.readAttributes(target, PosixFileAttributes.class);
-            if (!old.isRegularFile()) {
-                throw new FileSystemException(target.toString(), null, "it is not a regular file");
-            }
-            mode = forAnyGroup(PosixFilePermissions.toString(old.permissions()));
+            DurableFiles.requireRegularIfPresent(target);
+            mode = forAnyGroup((int) Files.getAttribute(target, "unix:mode"));
         }
-        Path name = target.resolveSibling("." + UUID.randomUUID() + ".part");
-        FileChannel channel =
-                FileChannel.open(
-                        name,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString(mode)));
         try {
-            return new PartialFile(target, name, channel, descriptor(name));
-        } catch (IOException e) {
-            new PartialFile(target, name, channel, name).close();
-            throw e;
+            T result;
+            try (PinnedFile partial = directory.createEntry(name, mode)) {
+                result = fill.run(partial);
+                if (Files.isRegularFile(target) && Files.isReadable(target)) {
+                    try (PinnedFile old = directory.pinEntry(target)) {
+                        keepPermissions(old.path(), partial.path());
+                    }
+                }
+                if (Files.isSymbolicLink(name) || !Files.isSameFile(name, partial.path())) {
+                    throw new FileSystemException(
+                            name.toString(),
+                            null,
+                            "another program has replaced its temporary file");
+                }
+            } // Network file systems may refuse to rename an open file.
+            DurableFiles.move(name, target);
+            return result;
+        } finally {
+            Files.deleteIfExists(name);
         }
     }
 
     /** Grants the group and the others only what both had. The owner must read and write. */
-    private static String forAnyGroup(String mode) {
-        StringBuilder both = new StringBuilder();
-        for (int i = 3; i < 6; i++) {
-            both.append(mode.charAt(i) == mode.charAt(i + 3) ? mode.charAt(i) : '-');
-        }
-        return "rw" + mode.charAt(2) + both + both;
-    }
-
-    /** Java does not reveal a channel's descriptor. The path is valid in a child process too. */
-    private static Path descriptor(Path name) throws IOException {
-        Path directory = Path.of("/proc/self/fd").toRealPath();
-        try (Stream<Path> descriptors = Files.list(directory)) {
-            for (Path descriptor : descriptors.toList().reversed()) { // the jars come first
-                try {
-                    if (Files.readSymbolicLink(descriptor).endsWith(name.getFileName())) {
-                        return descriptor;
-                    }
-                } catch (NoSuchFileException _) {
-                    // Another thread has closed it.
-                }
-            }
-        }
-        throw new FileSystemException(name.toString(), null, "another program has moved it");
-    }
-
-    /** Renames the file to the target, durably. */
-    void commit() throws IOException {
-        if (Files.isRegularFile(target) && Files.isReadable(target)) {
-            keepPermissions(
-                    Files.readAttributes(
-                            target, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
-        }
-        if (Files.isSymbolicLink(name) || !Files.isSameFile(name, content)) {
-            throw new FileSystemException(name.toString(), null, "another program has replaced it");
-        }
-        channel.close(); // Network file systems may refuse to rename an open file.
-        DurableFiles.move(name, target);
+    private static int forAnyGroup(int mode) {
+        int both = (mode >> 3) & mode & 07;
+        return 0600 | (mode & 0100) | (both << 3) | both;
     }
 
     /** Copies them only from a file of the same user: another must not choose who may read. */
-    private void keepPermissions(PosixFileAttributes old) throws IOException {
-        var view = Files.getFileAttributeView(content, PosixFileAttributeView.class);
+    private static void keepPermissions(Path from, Path to) throws IOException {
+        PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class);
+        var view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
         if (!old.isRegularFile() || !old.owner().equals(view.getOwner())) {
             return;
         }
@@ -102,26 +68,13 @@ record PartialFile(Path target, Path name, FileChannel channel, Path content) im
             return; // The user is not in that group.
         }
         // Java cannot read a POSIX ACL, without which the mode may grant more.
-        Process copy =
-                new ProcessBuilder(
-                                "cp",
-                                "--attributes-only",
-                                "--preserve=mode",
-                                target.toString(),
-                                content.toString())
-                        .start();
-        String error = new String(copy.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (copy.onExit().join().exitValue() != 0) {
-            throw new FileSystemException(
-                    target.toString(), null, "cannot keep its permissions: " + error.strip());
-        }
+        FilePrograms.run(
+                "cannot keep its permissions",
+                to,
+                "cp",
+                "--attributes-only",
+                "--preserve=mode",
+                from.toString());
         view.setPermissions(old.permissions()); // clears the set-user-ID and set-group-ID bits
-    }
-
-    @Override
-    public void close() throws IOException {
-        try (channel) {
-            Files.deleteIfExists(name);
-        }
     }
 }

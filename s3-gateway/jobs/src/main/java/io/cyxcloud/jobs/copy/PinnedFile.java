@@ -1,0 +1,194 @@
+package io.cyxcloud.jobs.copy;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cyxcloud.events.file.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A file or directory that is held by a descriptor, so that another user cannot redirect a transfer
+ * with a link, not even while it runs.
+ *
+ * <p>Paths are resolved one name at a time. A link is followed only if its owner and the owner of
+ * its directory are each this user, root, or the owner of its target. So other users can lead a
+ * transfer only to their own files. Blocking. Threads may share it until it is closed.
+ */
+public final class PinnedFile implements AutoCloseable {
+    /** The limit of Linux. */
+    private static final int LINKS_MAX = 40;
+
+    /** Unlike /proc/self/fd, it is valid in a child process too. */
+    private static final Path DESCRIPTORS = descriptors();
+
+    private final int descriptor;
+
+    /** Work on a pinned file or directory. */
+    public interface Action<T> {
+        T run(PinnedFile pinned) throws IOException;
+    }
+
+    private PinnedFile(int directory, String name, int flags, int mode) throws IOException {
+        descriptor = DescriptorCalls.open(directory, name, flags, mode);
+    }
+
+    private static Path descriptors() {
+        try {
+            return Path.of("/proc/self/fd").toRealPath();
+        } catch (IOException e) {
+            throw new UncheckedIOException("transfers need /proc to be mounted", e);
+        }
+    }
+
+    /** Runs an action on what a path leads to. Failures of the file system name that path. */
+    static <T> T with(Path file, Action<T> action) throws IOException {
+        return run(file, file, false, action);
+    }
+
+    /**
+     * Does the same on the directory above a path.
+     *
+     * @param creates whether to create missing directories, durably
+     */
+    public static <T> T withParent(Path file, boolean creates, Action<T> action)
+            throws IOException {
+        return run(file, file.resolveSibling("."), creates, action);
+    }
+
+    /** Deletes a file, a link or an empty directory, if it exists. */
+    public static void delete(Path file) throws IOException {
+        try {
+            var _ = withParent(file, false, parent -> Files.deleteIfExists(parent.entry(file)));
+        } catch (NoSuchFileException _) {
+            // Its directory is gone too.
+        }
+    }
+
+    private static <T> T run(Path file, Path path, boolean creates, Action<T> action)
+            throws IOException {
+        try (PinnedFile pinned = walk(DescriptorCalls.AT_FDCWD, bytes(path), creates, new int[1])) {
+            return action.run(pinned);
+        } catch (AccessDeniedException _) {
+            throw new AccessDeniedException(file.toString());
+        } catch (NoSuchFileException _) {
+            throw new NoSuchFileException(file.toString());
+        } catch (FileSystemException e) {
+            String reason = Objects.requireNonNullElse(e.getReason(), e.getClass().getSimpleName());
+            throw new FileSystemException(file.toString(), null, reason);
+        }
+    }
+
+    private static PinnedFile walk(int start, String path, boolean creates, int[] links)
+            throws IOException {
+        var at = new PinnedFile(start, path.startsWith("/") ? "/" : ".", DescriptorCalls.O_PATH, 0);
+        for (String name : path.split("/", -1)) {
+            if (!name.isEmpty() && !name.equals(".")) {
+                try (PinnedFile directory = at) {
+                    if (creates) {
+                        directory.createIfMissing(name);
+                    }
+                    at = directory.follow(name, links);
+                }
+            }
+        }
+        return at;
+    }
+
+    private void createIfMissing(String name) throws IOException {
+        Path entry = path().resolve(new String(name.getBytes(ISO_8859_1), UTF_8));
+        if (Files.notExists(entry, LinkOption.NOFOLLOW_LINKS)) {
+            DurableFiles.createDirectories(entry);
+        }
+    }
+
+    private PinnedFile follow(String name, int[] links) throws IOException {
+        PinnedFile entry = pin(name);
+        Optional<String> text = DescriptorCalls.readLink(entry.descriptor);
+        if (text.isEmpty()) {
+            return entry;
+        }
+        try (entry) {
+            if (++links[0] > LINKS_MAX) {
+                throw new FileSystemException(name, null, "too many levels of symbolic links");
+            }
+            // The links in /proc lead elsewhere than their text says.
+            PinnedFile target =
+                    Files.getAttribute(path(), "unix:dev")
+                                    .equals(Files.getAttribute(DESCRIPTORS, "unix:dev"))
+                            ? new PinnedFile(descriptor, name, DescriptorCalls.O_PATH, 0)
+                            : walk(descriptor, text.get(), false, links);
+            try {
+                requireTrusted(entry, target);
+            } catch (IOException e) {
+                target.close();
+                throw e;
+            }
+            return target;
+        }
+    }
+
+    private void requireTrusted(PinnedFile link, PinnedFile target) throws IOException {
+        List<Object> trusted = List.of(0, DescriptorCalls.effectiveUser(), target.owner());
+        if (!trusted.contains(link.owner()) || !trusted.contains(owner())) {
+            throw new FileSystemException(
+                    null,
+                    null,
+                    "another user controls the link %s, but does not own its target. If you trust it, transfer the target by its own name"
+                            .formatted(Files.readSymbolicLink(link.path())));
+        }
+    }
+
+    private Object owner() throws IOException {
+        return Files.getAttribute(path(), "unix:uid");
+    }
+
+    private static String bytes(Path path) {
+        return new String(path.toString().getBytes(UTF_8), ISO_8859_1);
+    }
+
+    private PinnedFile pin(String name) throws IOException {
+        return new PinnedFile(
+                descriptor, name, DescriptorCalls.O_PATH | DescriptorCalls.O_NOFOLLOW, 0);
+    }
+
+    /** Pins the {@link #entry} itself, even if it is a link. */
+    PinnedFile pinEntry(Path file) throws IOException {
+        return pin(bytes(lastName(file)));
+    }
+
+    /** Creates the {@link #entry} as an empty file. The umask applies to the mode. */
+    PinnedFile createEntry(Path file, int mode) throws IOException {
+        return new PinnedFile(
+                descriptor, bytes(lastName(file)), DescriptorCalls.O_WRONLY_CREAT_EXCL, mode);
+    }
+
+    /** Returns the path of this directory's entry that has the last name of {@code file}. */
+    public Path entry(Path file) {
+        return path().resolve(lastName(file));
+    }
+
+    private static Path lastName(Path file) {
+        return Objects.requireNonNullElse(file.getFileName(), Path.of("."));
+    }
+
+    /** Returns a path that leads to this file until it is closed, whatever happens to its name. */
+    Path path() {
+        return DESCRIPTORS.resolve(Integer.toString(descriptor));
+    }
+
+    /** Call it only once, because the number of the descriptor is reused. */
+    @Override
+    public void close() {
+        DescriptorCalls.close(descriptor);
+    }
+}
