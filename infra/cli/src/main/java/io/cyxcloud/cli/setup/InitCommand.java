@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
@@ -10,7 +11,9 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -87,6 +90,22 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
+    private static void requireUsable(PeerIdentity identity, TlsFiles files) {
+        try {
+            TlsSnapshot tls = TlsSnapshot.read(files);
+            tls.certificate().checkValidity();
+            if (tls.isRevoked(tls.certificate())
+                    || !PeerIdentity.of(tls.certificate()).equals(identity)) {
+                throw new CertificateException("it is revoked, or of another CA or process");
+            }
+        } catch (IOException | CertificateException e) {
+            throw new OperatorException(
+                    "%s is unusable (%s). For a new one, delete %s and run init again"
+                            .formatted(files.certificate(), e.getMessage(), files.key()),
+                    e);
+        }
+    }
+
     @Override
     public Integer call() throws IOException {
         List<PeerIdentity> identities = processes.stream().map(this::parse).toList();
@@ -95,6 +114,11 @@ public final class InitCommand implements Callable<Integer> {
         CertificateAuthority authority = secrets.createMissing(RootCredentials::random);
         Path pki = secrets.pki();
         Path keys = secrets.keyFile();
+        if (!Files.exists(keys) && !authority.issued().isEmpty()) {
+            throw new OperatorException(
+                    keys
+                            + " is missing, and a new one could not read the cluster's data. Put it back, or add processes with 'cyxcloud pki issue'");
+        }
         try {
             secrets.createKeyFile(Path.of(""));
         } catch (OperatorException e) {
@@ -102,6 +126,7 @@ public final class InitCommand implements Callable<Integer> {
         }
         for (PeerIdentity identity : identities) {
             TlsFiles files = authority.issueIfAbsent(identity, List.of(identity.name()));
+            requireUsable(identity, files);
             Issued issued = Issued.of(identity, files);
             out.println(json ? EventJson.render(issued) : issued);
         }

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class InitCommandTest {
@@ -66,6 +68,43 @@ class InitCommandTest {
         assertThat(files().get("pki/disk-node-1.key")).isEqualTo(first.get("pki/disk-node-1.key"));
         assertThat(files().get("keys/master.key")).isEqualTo(first.get("keys/master.key"));
         assertThat(files().get("credentials")).isEqualTo(first.get("credentials"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "credentials",
+                "keys/master.key",
+                "pki/ca.key",
+                "pki/ca.crt",
+                "pki/disk-a.key",
+                "pki/disk-a.crt"
+            })
+    void anEmptyOrForeignFileIsReportedAndKept(String name) throws IOException {
+        assertThat(run("disk:a")).isZero();
+        Files.move(directory.resolve("secrets"), directory.resolve("other"));
+        assertThat(run("disk:a")).isZero();
+        String foreign = Files.readString(directory.resolve("other/" + name));
+        for (String content : name.startsWith("pki") ? List.of("", foreign) : List.of("")) {
+            Files.writeString(directory.resolve("secrets/" + name), content);
+            assertRefused(name);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"keys/master.key", "pki/ca.key", "pki/disk-a.crt"})
+    void aMissingFileThatIsInUseIsNotReplaced(String name) throws IOException {
+        assertThat(run("disk:a")).isZero();
+        Files.delete(directory.resolve("secrets/" + name));
+        assertRefused(name);
+    }
+
+    private void assertRefused(String name) throws IOException {
+        var before = files();
+        printed.getBuffer().setLength(0);
+        assertThat(run("disk:a")).isOne();
+        assertThat(printed.toString()).contains(name).doesNotContain("\tat ");
+        assertThat(files()).isEqualTo(before);
     }
 
     @Test

@@ -66,6 +66,7 @@ public final class CertificateAuthority {
 
     private static final int SERIAL_BITS = 120;
     private static final String SIGNATURE = "SHA256withECDSA";
+    private static final String RECORD = "issued.tsv";
 
     private final Path directory;
     private final X509Certificate certificate;
@@ -105,7 +106,7 @@ public final class CertificateAuthority {
         try {
             List<X509Certificate> all = TlsSnapshot.certificates(certificateFile(directory));
             for (X509Certificate trusted : all) {
-                if (all.size() == 1 || TlsSnapshot.isPair(trusted.getPublicKey(), key)) {
+                if (TlsSnapshot.isPair(trusted.getPublicKey(), key)) {
                     return new CertificateAuthority(directory, trusted, key, clock);
                 }
             }
@@ -130,6 +131,10 @@ public final class CertificateAuthority {
             throws IOException {
         if (Files.exists(keyFile(directory))) {
             throw new OperatorException(directory + " already contains a certificate authority");
+        }
+        if (Files.exists(directory.resolve(RECORD))) {
+            throw new OperatorException(
+                    keyFile(directory) + " is missing, but has issued certificates; put it back");
         }
         PemFiles.createPrivateDirectory(directory);
         CertificateAuthority created = unsaved(directory, commonName, clock);
@@ -340,7 +345,7 @@ public final class CertificateAuthority {
     }
 
     Path recordFile() {
-        return directory.resolve("issued.tsv");
+        return directory.resolve(RECORD);
     }
 
     private static GeneralNames alternativeNames(PeerIdentity subject, List<String> hosts) {

@@ -38,9 +38,9 @@ public record RootCredentials(String accessKey, String secret) {
         } catch (IOException e) {
             throw new OperatorException("credentials " + file + " cannot be read: " + e, e);
         }
-        String accessKey = values.get(ACCESS_KEY);
-        String secret = values.get(SECRET);
-        if (accessKey == null || secret == null) {
+        String accessKey = values.getOrDefault(ACCESS_KEY, "");
+        String secret = values.getOrDefault(SECRET, "");
+        if (accessKey.isEmpty() || secret.isEmpty()) {
             throw new OperatorException(
                     "credentials " + file + ": expected " + ACCESS_KEY + " and " + SECRET);
         }

@@ -26,7 +26,10 @@ public record SecretsDirectory(Path root) {
         return root.resolve("credentials");
     }
 
-    /** Creates the authority and the root credentials unless they exist, and returns the former. */
+    /**
+     * Creates the authority and the root credentials unless they exist, and returns the former.
+     * Fails if either is damaged.
+     */
     public CertificateAuthority createMissing(Supplier<RootCredentials> newCredentials)
             throws IOException {
         CertificateAuthority authority =
@@ -34,6 +37,7 @@ public record SecretsDirectory(Path root) {
         if (!Files.exists(credentials())) {
             PemFiles.writePrivate(credentials(), newCredentials.get().text());
         }
+        var _ = RootCredentials.read(credentials());
         return authority;
     }
 
