@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -27,12 +28,16 @@ public final class DirectoryTarget implements SalvageTarget {
     private final Path directory;
 
     /**
-     * Creates the directory.
+     * Creates the directory, which only its owner may enter.
      *
      * @throws OperatorException if it exists and is not empty
      */
     public DirectoryTarget(Path directory) throws IOException {
-        this.directory = DurableFiles.createDirectories(directory.toAbsolutePath());
+        this.directory =
+                DurableFiles.createDirectories(
+                        directory.toAbsolutePath(),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
         try (var entries = Files.list(directory)) {
             if (entries.findAny().isPresent()) {
                 throw new OperatorException(directory + " is not empty");

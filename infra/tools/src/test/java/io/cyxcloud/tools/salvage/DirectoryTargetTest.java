@@ -37,6 +37,8 @@ class DirectoryTargetTest {
         store(target, "2026/cat", "meow");
         store(target, "2026/cat", "purr");
         Path photos = directory.resolve("restored/photos");
+        assertThat((int) Files.getAttribute(directory.resolve("restored"), "unix:mode") & 0777)
+                .isEqualTo(0700);
         assertThat(photos.resolve("2026")).isDirectory();
         assertThat(photos.resolve("2026/cat")).hasContent("purr");
         assertThat(Files.getLastModifiedTime(photos.resolve("2026/cat")).toMillis())
