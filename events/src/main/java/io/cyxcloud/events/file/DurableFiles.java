@@ -145,7 +145,7 @@ public final class DurableFiles {
         sync(directory);
     }
 
-    /** Throws if a path is taken by something else than a regular file, such as a device. */
+    /** Throws if a path is taken by anything but a regular file, such as a device. */
     public static void requireRegularIfPresent(Path file, LinkOption... options)
             throws FileSystemException {
         if (Files.exists(file, options) && !Files.isRegularFile(file, options)) {

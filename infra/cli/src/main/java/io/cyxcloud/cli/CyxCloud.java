@@ -62,6 +62,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
 import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -354,13 +355,14 @@ public final class CyxCloud {
         }
         boolean expected =
                 failure instanceof OperatorException
+                        || failure instanceof FileSystemException
                         || failure instanceof ConfigException
                         || failure instanceof LogGapException
                         || failure instanceof RulesException
                         || failure instanceof ArchiveUnavailableException;
         err.println(
                 "cyxcloud: "
-                        + (expected ? failure.getMessage() : firstLine(failure))
+                        + (expected ? OperatorException.describe(failure) : firstLine(failure))
                         + (expected ? "" : " (use --verbose for a stack trace)"));
         return EXIT_FAILURE;
     }

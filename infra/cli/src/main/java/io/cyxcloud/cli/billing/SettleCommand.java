@@ -130,7 +130,7 @@ public final class SettleCommand implements Callable<Integer> {
                                         new OperatorException(
                                                 settledDay
                                                         + " is not closed: run 'cyxcloud usage"
-                                                        + " close'"));
+                                                        + " close'. Only completed days since the cluster's first can be closed"));
         PayoutPlanned proposed =
                 new PayoutPlanned(
                         settledDay,

@@ -187,7 +187,8 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             return 0;
         } catch (LogUnavailableException | KafkaException | IOException e) {
-            throw new OperatorException("the recovery did not finish: " + e.getMessage(), e);
+            throw new OperatorException(
+                    "the recovery did not finish: " + OperatorException.describe(e), e);
         }
     }
 

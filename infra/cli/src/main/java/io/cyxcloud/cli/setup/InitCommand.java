@@ -90,6 +90,27 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
+    /** Once a process has a certificate, a new shared secret would not match the deployed one. */
+    private static void requireCompleteIfInUse(SecretsDirectory secrets) throws IOException {
+        if (!Files.isDirectory(secrets.pki())) {
+            return;
+        }
+        try (var certificates = Files.newDirectoryStream(secrets.pki(), "*-*.crt")) {
+            boolean isInUse = certificates.iterator().hasNext();
+            for (Path file :
+                    List.of(
+                            secrets.pki().resolve("ca.key"),
+                            secrets.keyFile(),
+                            secrets.credentials())) {
+                if (isInUse && !Files.exists(file)) {
+                    throw new OperatorException(
+                            file
+                                    + " is missing, and a new one would not match the cluster's. Put it back, or use another --dir for a new cluster");
+                }
+            }
+        }
+    }
+
     private static void requireUsable(PeerIdentity identity, TlsFiles files) {
         try {
             TlsSnapshot tls = TlsSnapshot.read(files);
@@ -101,7 +122,10 @@ public final class InitCommand implements Callable<Integer> {
         } catch (IOException | CertificateException e) {
             throw new OperatorException(
                     "%s is unusable (%s). For a new one, delete %s and run init again"
-                            .formatted(files.certificate(), e.getMessage(), files.key()),
+                            .formatted(
+                                    files.certificate(),
+                                    OperatorException.describe(e),
+                                    files.key()),
                     e);
         }
     }
@@ -111,13 +135,15 @@ public final class InitCommand implements Callable<Integer> {
         List<PeerIdentity> identities = processes.stream().map(this::parse).toList();
         PrintWriter out = spec.commandLine().getOut();
         SecretsDirectory secrets = new SecretsDirectory(dir);
-        CertificateAuthority authority = secrets.createMissing(RootCredentials::random);
         Path pki = secrets.pki();
         Path keys = secrets.keyFile();
-        if (!Files.exists(keys) && !authority.issued().isEmpty()) {
-            throw new OperatorException(
-                    keys
-                            + " is missing, and a new one could not read the cluster's data. Put it back, or add processes with 'cyxcloud pki issue'");
+        requireCompleteIfInUse(secrets);
+        CertificateAuthority authority;
+        try {
+            authority = secrets.createMissing(RootCredentials::random);
+            var _ = authority.issued(); // checks the record and the revocation list
+        } catch (IOException e) {
+            throw new OperatorException(OperatorException.describe(e), e);
         }
         try {
             secrets.createKeyFile(Path.of(""));

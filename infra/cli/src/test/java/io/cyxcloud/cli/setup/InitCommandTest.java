@@ -92,7 +92,14 @@ class InitCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keys/master.key", "pki/ca.key", "pki/disk-a.crt"})
+    @ValueSource(
+            strings = {
+                "credentials",
+                "keys/master.key",
+                "pki/ca.key",
+                "pki/ca.crt",
+                "pki/disk-a.crt"
+            })
     void aMissingFileThatIsInUseIsNotReplaced(String name) throws IOException {
         assertThat(run("disk:a")).isZero();
         Files.delete(directory.resolve("secrets/" + name));
@@ -103,7 +110,7 @@ class InitCommandTest {
         var before = files();
         printed.getBuffer().setLength(0);
         assertThat(run("disk:a")).isOne();
-        assertThat(printed.toString()).contains(name).doesNotContain("\tat ");
+        assertThat(printed.toString()).contains(name).doesNotContain("stack trace");
         assertThat(files()).isEqualTo(before);
     }
 

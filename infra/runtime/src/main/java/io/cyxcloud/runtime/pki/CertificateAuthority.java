@@ -66,7 +66,6 @@ public final class CertificateAuthority {
 
     private static final int SERIAL_BITS = 120;
     private static final String SIGNATURE = "SHA256withECDSA";
-    private static final String RECORD = "issued.tsv";
 
     private final Path directory;
     private final X509Certificate certificate;
@@ -131,10 +130,6 @@ public final class CertificateAuthority {
             throws IOException {
         if (Files.exists(keyFile(directory))) {
             throw new OperatorException(directory + " already contains a certificate authority");
-        }
-        if (Files.exists(directory.resolve(RECORD))) {
-            throw new OperatorException(
-                    keyFile(directory) + " is missing, but has issued certificates; put it back");
         }
         PemFiles.createPrivateDirectory(directory);
         CertificateAuthority created = unsaved(directory, commonName, clock);
@@ -345,7 +340,7 @@ public final class CertificateAuthority {
     }
 
     Path recordFile() {
-        return directory.resolve(RECORD);
+        return directory.resolve("issued.tsv");
     }
 
     private static GeneralNames alternativeNames(PeerIdentity subject, List<String> hosts) {

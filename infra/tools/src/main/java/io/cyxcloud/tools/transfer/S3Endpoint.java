@@ -21,9 +21,6 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -302,11 +299,7 @@ public final class S3Endpoint implements AutoCloseable {
             case RejectedRequestException e
                     when e.status() == 404 && Set.of("", "NoSuchKey").contains(e.code()) ->
                     "there is no such object";
-            // The message of these is only the path.
-            case AccessDeniedException e -> e.getFile() + ": permission denied";
-            case NoSuchFileException e -> e.getFile() + " does not exist";
-            case FileSystemException e when e.getReason() == null -> e.toString();
-            default -> String.valueOf(failure.getMessage());
+            default -> OperatorException.describe(failure);
         };
     }
 
