@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -170,13 +171,18 @@ public final class Mirror {
 
     private @Nullable ContentMatch compare(String name, Path file, ListedContent object)
             throws IOException {
-        FileStamp stamp = FileStamp.read(file);
-        var match = new ContentMatch(List.of(object.etag()), stamp);
-        boolean isSame =
-                Files.isRegularFile(file)
-                        && stamp.sizeBytes() == object.sizeBytes()
-                        && (isRecorded(name, match) || object.matches(file, stamp));
-        return isSame ? match : null;
+        PinnedFile.Action<Optional<ContentMatch>> comparison =
+                pinned -> {
+                    FileStamp stamp = FileStamp.read(pinned.path());
+                    var match = new ContentMatch(List.of(object.etag()), stamp);
+                    boolean isSame =
+                            Files.isRegularFile(pinned.path())
+                                    && stamp.sizeBytes() == object.sizeBytes()
+                                    && (isRecorded(name, match)
+                                            || object.matches(pinned.path(), stamp));
+                    return isSame ? Optional.of(match) : Optional.empty();
+                };
+        return PinnedFile.with(file, comparison).orElse(null);
     }
 
     private boolean isRecorded(String name, ContentMatch match) {

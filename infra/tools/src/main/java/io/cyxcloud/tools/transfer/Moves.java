@@ -166,11 +166,15 @@ public final class Moves {
      * open or replace it between the comparison and the deletion. A crash leaves it under that
      * name.
      */
-    private void deleteIfCopied(Path file, Remote object, ContentMatch match) throws IOException {
+    private void deleteIfCopied(Path file, Remote object, ContentMatch match) {
         long sizeBytes = Objects.requireNonNull(match.file()).sizeBytes();
         ListedContent copy =
                 transfers.target().content(object, match.etags().getFirst(), sizeBytes);
-        var _ = PinnedFile.withParent(file, false, parent -> deleteIfEqual(parent, file, copy));
+        try {
+            var _ = PinnedFile.withParent(file, false, parent -> deleteIfEqual(parent, file, copy));
+        } catch (IOException e) {
+            throw new OperatorException("it was copied, but not deleted: " + S3Endpoint.text(e), e);
+        }
     }
 
     private static boolean deleteIfEqual(PinnedFile parent, Path file, ListedContent copy)

@@ -638,6 +638,21 @@ class TransfersTest {
     }
 
     @Test
+    @Tag("faults")
+    void anotherUsersLinkNeverLeadsThroughProc(@TempDir Path outside) throws Exception {
+        objects.put("key", "1");
+        Files.setAttribute(Files.writeString(outside.resolve("own"), "1"), "unix:uid", 5);
+        var _ = shell("ln -s /proc/self/root%s/own key; chown -h 5 key".formatted(outside));
+        Mirror mirror = new Mirror(transfers, new Local(tree), BUCKET, cache, Instant.now(), false);
+
+        assertThat(mirror.apply(mirror.plan(), progress)).isFalse();
+        assertThat(errors.toString()).contains("another user controls the link " + file);
+
+        var _ = shell("chown -h 0 key");
+        assertThat(mirror(new Local(tree), BUCKET)).isZero();
+    }
+
+    @Test
     void aLoopOfLinksIsAFailedCopy() throws IOException {
         objects.put("key/below", "1");
         Files.createSymbolicLink(file, file);

@@ -22,7 +22,8 @@ import java.util.Optional;
  *
  * <p>Paths are resolved one name at a time. A link is followed only if its owner and the owner of
  * its directory are each this user, root, or the owner of its target. So other users can lead a
- * transfer only to their own files. Blocking. Threads may share it until it is closed.
+ * transfer only to their own files and directories. Blocking. Threads may share it until it is
+ * closed.
  */
 public final class PinnedFile implements AutoCloseable {
     /** The limit of Linux. */
@@ -38,6 +39,12 @@ public final class PinnedFile implements AutoCloseable {
         T run(PinnedFile pinned) throws IOException;
     }
 
+    /** Counts the links that the resolution of one path has followed. */
+    private static final class Trail {
+        int links;
+        int linksInProc;
+    }
+
     private PinnedFile(int directory, String name, int flags, int mode) throws IOException {
         descriptor = DescriptorCalls.open(directory, name, flags, mode);
     }
@@ -51,7 +58,7 @@ public final class PinnedFile implements AutoCloseable {
     }
 
     /** Runs an action on what a path leads to. Failures of the file system name that path. */
-    static <T> T with(Path file, Action<T> action) throws IOException {
+    public static <T> T with(Path file, Action<T> action) throws IOException {
         return run(file, file, false, action);
     }
 
@@ -76,7 +83,8 @@ public final class PinnedFile implements AutoCloseable {
 
     private static <T> T run(Path file, Path path, boolean creates, Action<T> action)
             throws IOException {
-        try (PinnedFile pinned = walk(DescriptorCalls.AT_FDCWD, bytes(path), creates, new int[1])) {
+        try (PinnedFile pinned =
+                walk(DescriptorCalls.AT_FDCWD, bytes(path), creates, new Trail())) {
             return action.run(pinned);
         } catch (AccessDeniedException _) {
             throw new AccessDeniedException(file.toString());
@@ -88,7 +96,7 @@ public final class PinnedFile implements AutoCloseable {
         }
     }
 
-    private static PinnedFile walk(int start, String path, boolean creates, int[] links)
+    private static PinnedFile walk(int start, String path, boolean creates, Trail trail)
             throws IOException {
         var at = new PinnedFile(start, path.startsWith("/") ? "/" : ".", DescriptorCalls.O_PATH, 0);
         for (String name : path.split("/", -1)) {
@@ -97,7 +105,7 @@ public final class PinnedFile implements AutoCloseable {
                     if (creates) {
                         directory.createIfMissing(name);
                     }
-                    at = directory.follow(name, links);
+                    at = directory.follow(name, trail);
                 }
             }
         }
@@ -111,24 +119,26 @@ public final class PinnedFile implements AutoCloseable {
         }
     }
 
-    private PinnedFile follow(String name, int[] links) throws IOException {
+    private PinnedFile follow(String name, Trail trail) throws IOException {
         PinnedFile entry = pin(name);
         Optional<String> text = DescriptorCalls.readLink(entry.descriptor);
         if (text.isEmpty()) {
             return entry;
         }
         try (entry) {
-            if (++links[0] > LINKS_MAX) {
+            if (++trail.links > LINKS_MAX) {
                 throw new FileSystemException(name, null, "too many levels of symbolic links");
             }
-            // The links in /proc lead elsewhere than their text says.
-            PinnedFile target =
-                    Files.getAttribute(path(), "unix:dev")
-                                    .equals(Files.getAttribute(DESCRIPTORS, "unix:dev"))
-                            ? new PinnedFile(descriptor, name, DescriptorCalls.O_PATH, 0)
-                            : walk(descriptor, text.get(), false, links);
+            if (Files.getAttribute(path(), "unix:dev")
+                    .equals(Files.getAttribute(DESCRIPTORS, "unix:dev"))) {
+                trail.linksInProc++; // They lead elsewhere than their text says.
+                return new PinnedFile(descriptor, name, DescriptorCalls.O_PATH, 0);
+            }
+            int before = trail.linksInProc;
+            PinnedFile target = walk(descriptor, text.get(), false, trail);
             try {
-                requireTrusted(entry, target);
+                // Through /proc, another user's directory can have mounts of that user's choice.
+                requireTrusted(entry, trail.linksInProc == before ? target.owner() : 0);
             } catch (IOException e) {
                 target.close();
                 throw e;
@@ -137,13 +147,13 @@ public final class PinnedFile implements AutoCloseable {
         }
     }
 
-    private void requireTrusted(PinnedFile link, PinnedFile target) throws IOException {
-        List<Object> trusted = List.of(0, DescriptorCalls.effectiveUser(), target.owner());
+    private void requireTrusted(PinnedFile link, Object alsoTrusted) throws IOException {
+        List<Object> trusted = List.of(0, DescriptorCalls.effectiveUser(), alsoTrusted);
         if (!trusted.contains(link.owner()) || !trusted.contains(owner())) {
             throw new FileSystemException(
                     null,
                     null,
-                    "another user controls the link %s, but does not own its target. If you trust it, transfer the target by its own name"
+                    "another user controls the link %s, and it may lead to files that are not theirs. If you trust it, transfer the target by its own name"
                             .formatted(Files.readSymbolicLink(link.path())));
         }
     }
@@ -182,7 +192,7 @@ public final class PinnedFile implements AutoCloseable {
     }
 
     /** Returns a path that leads to this file until it is closed, whatever happens to its name. */
-    Path path() {
+    public Path path() {
         return DESCRIPTORS.resolve(Integer.toString(descriptor));
     }
 
