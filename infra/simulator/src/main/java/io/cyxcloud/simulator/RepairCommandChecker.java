@@ -202,7 +202,7 @@ final class RepairCommandChecker {
             boolean mayReturn =
                     holder.state() == ShardState.STORED
                             && node != null
-                            && node.health() == DiskHealth.FAILED;
+                            && node.health() != DiskHealth.OFFLINE;
             check(
                     !mayReturn
                             || command.targets().stream()

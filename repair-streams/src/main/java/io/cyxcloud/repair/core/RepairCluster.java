@@ -75,13 +75,11 @@ public final class RepairCluster {
     }
 
     /**
-     * Returns whether the disk failed but may still return, because it is a member without a
-     * replacement.
+     * Returns whether a disk's unavailable shards may still return, because it is a member without
+     * a replacement. It need not be failed: this map may be older or newer than a chunk's event.
      */
     boolean mayReturn(DiskId id) {
-        return disk(id).filter(
-                        disk -> disk.health() == DiskHealth.FAILED && disk.successor() == null)
-                .isPresent();
+        return disk(id).filter(disk -> !isGone(disk)).isPresent();
     }
 
     /**

@@ -57,6 +57,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the topology's wiring. The scenario files cover the decisions. */
 class RepairTopologyTest {
@@ -112,8 +114,13 @@ class RepairTopologyTest {
     }
 
     private static ClusterMap map() {
+        return map(1, DiskHealth.FAILED);
+    }
+
+    /** Returns ten disks, all healthy but disk 8. */
+    private static ClusterMap map(long epoch, DiskHealth health) {
         return new ClusterMap(
-                1,
+                epoch,
                 IntStream.range(0, 10)
                         .mapToObj(i ->
                                 new DiskInfo(
@@ -121,7 +128,7 @@ class RepairTopologyTest {
                                         new DiskLocation("dc", "r" + i),
                                         new DiskEndpoint("localhost", 1),
                                         1 << 30,
-                                        i == 8 ? DiskHealth.FAILED : DiskHealth.HEALTHY))
+                                        i == 8 ? health : DiskHealth.HEALTHY))
                         .toList());
     }
 
@@ -241,6 +248,21 @@ class RepairTopologyTest {
         assertThat(sentAfter(500)).isEmpty();
         assertThat(sentAfter(500)).isEmpty();
         map = new ClusterMap(3, map().disks());
+        assertThat(sentAfter(500)).hasSize(1);
+    }
+
+    /** The map reports a disk's failure or return before or after the events of its chunks. */
+    @ParameterizedTest
+    @EnumSource(names = "OFFLINE", mode = EnumSource.Mode.EXCLUDE)
+    void theGracePeriodHoldsWhileTheMapAndTheChunkDisagree(DiskHealth health) {
+        map = map(2, health);
+        pipe(patient(0));
+        assertThat(sentAfter(500)).as("the map is behind").isEmpty();
+        map = map(3, DiskHealth.FAILED);
+        assertThat(sentAfter(500)).isEmpty();
+        map = map(4, health);
+        assertThat(sentAfter(500)).as("the map is ahead").isEmpty();
+        map = map(5, DiskHealth.OFFLINE);
         assertThat(sentAfter(500)).hasSize(1);
     }
 

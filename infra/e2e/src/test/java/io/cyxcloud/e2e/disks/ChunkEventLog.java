@@ -16,6 +16,7 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +77,22 @@ final class ChunkEventLog {
                 .map(RepairScheduled.class::cast)
                 .filter(command -> chunks.contains(command.shard().chunk()))
                 .toList();
+    }
+
+    /** Returns the timestamp of the first event that reported each shard missing, in Unix ms. */
+    Map<ShardId, Long> firstMissingMs() {
+        Map<ShardId, Long> first = new HashMap<>();
+        EventTail.readAll(
+                log,
+                Topics.CHUNK_EVENTS,
+                (_, timestampMs, event) -> {
+                    if (event instanceof ChunkDegraded degraded) {
+                        for (int index : degraded.missing()) {
+                            first.putIfAbsent(new ShardId(event.chunk(), index), timestampMs);
+                        }
+                    }
+                });
+        return first;
     }
 
     /** Waits until the latest event of at least one chunk matches the condition. */

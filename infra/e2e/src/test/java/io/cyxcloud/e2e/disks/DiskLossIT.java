@@ -7,9 +7,9 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
-import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.testkit.cluster.MachineCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
@@ -19,19 +19,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/**
- * Checks which operations work with 14, 11, 10 and 9 of a server's 14 disks, which chunk events are
- * emitted, and that redundancy is restored. It is one test because each stage builds on the
- * previous one.
- */
+/** Pulls disks from a server, and checks its responses, chunk events and repairs. */
 @Tag("faults")
 class DiskLossIT {
     private static final int ONE_CHUNK = 1 << 20;
@@ -41,14 +35,10 @@ class DiskLossIT {
 
     private final Map<String, Integer> written = new LinkedHashMap<>();
 
+    /** Each stage, with 14, 11, 10 and 9 disks, builds on the previous one. */
     @Test
     void readsSurviveFourDisksAndWritesThree(@TempDir Path directory) throws Exception {
-        try (MachineCluster cluster =
-                        MachineCluster.start(
-                                directory.resolve("data"),
-                                14,
-                                "repair.grace=" + GRACE_MS + "ms",
-                                "ingest.chunkSize=1MiB");
+        try (MachineCluster cluster = start(directory, 14);
                 TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
             objects.createBucket();
             write(objects, "all");
@@ -123,68 +113,57 @@ class DiskLossIT {
             chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
             write(objects, "again");
             readAll(objects);
-            assertLostShardsAreRebuilt(cluster, objects, chunkEvents);
         }
-    }
-
-    /** Uses COMPACT, whose six shards leave other disks free as repair targets. */
-    private void assertLostShardsAreRebuilt(
-            MachineCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents)
-            throws Exception {
-        for (int size : new int[] {ONE_CHUNK, NINE_CHUNKS}) {
-            objects.put("compact/" + size, size, "COMPACT");
-            written.put("compact/" + size, size);
-        }
-        Set<ChunkId> chunks = chunkEvents.placed("COMPACT");
-        Set<DiskId> holders =
-                chunkEvents.placements("COMPACT").stream()
-                        .flatMap(placed -> placed.disks().stream())
-                        .collect(Collectors.toSet());
-        List<String> victims =
-                cluster.diskNames().subList(8, 13).stream()
-                        .filter(name -> holders.contains(new DiskId(name)))
-                        .toList();
-        chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
-
-        long stoppedMs = System.currentTimeMillis();
-        AutoCloseable pulled = cluster.pull(victims.getFirst());
-        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-        pulled.close();
-        chunkEvents.await(
-                chunks, "fully redundant after the disk returns", ChunkComplete.class::isInstance);
-        // Normally there are no repairs, unless the disk took longer than the grace period to
-        // restart.
-        assertThat(chunkEvents.repairs(chunks))
-                .as("within the grace period")
-                .allMatch(isAfterGrace(stoppedMs));
-
-        long stoppedAgainMs = System.currentTimeMillis();
-        var _ = cluster.pull(victims.getLast());
-        readAll(objects);
-        // The chunks may be complete again already, if the reads outlasted the grace period.
-        Awaitility.await("a repair")
-                .atMost(TestServer.WAIT_MAX)
-                .until(() ->
-                        chunkEvents.repairs(chunks).stream()
-                                .anyMatch(command -> command.atMs() >= stoppedAgainMs));
-        chunkEvents.await(
-                chunks, "fully redundant without the disk", ChunkComplete.class::isInstance);
-        cluster.awaitHealthy(13);
-        assertThat(chunkEvents.repairs(chunks))
-                .filteredOn(command -> command.atMs() >= stoppedAgainMs)
-                .isNotEmpty()
-                .allMatch(isAfterGrace(stoppedAgainMs))
-                .flatExtracting(RepairScheduled::targets)
-                .extracting(ShardTarget::disk)
-                .doesNotContain(new DiskId(victims.getLast()));
-        readAll(objects);
     }
 
     /**
-     * Matches repairs scheduled after the grace period of a disk that stopped at the given time.
+     * The fifteenth disk is the target. Of the classes that fit, only STANDARD waits for a disk.
      */
-    private static Predicate<RepairScheduled> isAfterGrace(long stoppedMs) {
-        return command -> command.atMs() >= stoppedMs + GRACE_MS;
+    @Test
+    void shardsAreRebuiltOnlyAfterTheGracePeriod(@TempDir Path directory) throws Exception {
+        try (MachineCluster cluster = start(directory, 15);
+                TestBucketClient objects = new TestBucketClient(cluster, "repairs")) {
+            objects.createBucket();
+            write(objects, "all");
+            ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+            Set<ChunkId> chunks = chunkEvents.awaitComplete(1 + 9);
+
+            AutoCloseable pulled = cluster.pull("m1-d9");
+            chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+            pulled.close();
+            cluster.awaitHealthy(15);
+            chunkEvents.await(chunks, "the disk's return", ChunkComplete.class::isInstance);
+
+            DiskId dead = new DiskId("m1-d13");
+            var _ = cluster.pull(dead.value());
+            readAll(objects);
+            cluster.awaitHealthy(14);
+            Awaitility.await("a shard of the dead disk to be rebuilt")
+                    .atMost(TestServer.WAIT_MAX)
+                    .until(() ->
+                            chunkEvents.relocated(chunks).stream()
+                                    .anyMatch(moved -> dead.equals(moved.from())));
+            chunkEvents.await(
+                    chunks, "fully redundant without the disk", ChunkComplete.class::isInstance);
+            readAll(objects);
+
+            // The first disk's shards are among them only if it took longer to return.
+            List<RepairScheduled> repairs = chunkEvents.repairs(chunks);
+            Map<ShardId, Long> missingSinceMs = chunkEvents.firstMissingMs();
+            assertThat(repairs)
+                    .isNotEmpty()
+                    .allSatisfy(command ->
+                            assertThat(missingSinceMs.get(command.shard()))
+                                    .isLessThanOrEqualTo(command.atMs() - GRACE_MS));
+        }
+    }
+
+    private static MachineCluster start(Path directory, int diskCount) throws Exception {
+        return MachineCluster.start(
+                directory.resolve("data"),
+                diskCount,
+                "repair.grace=" + GRACE_MS + "ms",
+                "ingest.chunkSize=1MiB");
     }
 
     private void write(TestBucketClient objects, String prefix) {
