@@ -14,6 +14,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.kafka.broker.BrokerDirectory;
 import io.cyxcloud.kafka.broker.CommitMarks;
+import io.cyxcloud.kafka.broker.ReplicaServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
@@ -53,6 +54,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -61,6 +63,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.record.Records;
 import org.apache.kafka.common.serialization.IntegerDeserializer;
@@ -221,6 +224,33 @@ class LogReplicasIT {
         writing = false;
         assertThat(writer.join(WAIT_MAX)).isTrue();
         assertThat(readAll()).isEqualTo(IntStream.range(0, acknowledged.get()).boxed().toList());
+    }
+
+    /** Kafka 4.2 forwards a change of voters to the controller that the broker used last. */
+    @Test
+    void aVoterIsAddedAfterTheActiveControllerHasChanged() throws Exception {
+        roster.set(Roster.of(UUID.randomUUID(), entry(1)));
+        StableNames.install(roster::get, 0, "");
+        start(1, false, "a", "b", "c");
+        LogReplicas log = requireNonNull(machines.get(1)).log();
+        try (Admin admin = Admin.create(BrokerLink.access(kafka()).with(Map.of()))) {
+            QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            for (QuorumInfo.ReplicaState voter : quorum.voters()) {
+                await().atMost(WAIT_MAX).until(() -> log.server(voter.replicaId()).isPresent());
+                var broker = new ConfigResource(ConfigResource.Type.BROKER, "" + voter.replicaId());
+                admin.incrementalAlterConfigs(Map.of(broker, List.of())).all().get(); // forwarded
+            }
+            QuorumInfo.ReplicaState leader =
+                    quorum.voters().stream()
+                            .filter(voter -> voter.replicaId() == quorum.leaderId())
+                            .findFirst()
+                            .orElseThrow();
+            admin.removeRaftVoter(leader.replicaId(), leader.replicaDirectoryId()).all().get();
+
+            // Not through the Admin API, whose other calls make a broker look for the controller.
+            ReplicaServer removed = log.server(leader.replicaId()).orElseThrow();
+            await().atMost(WAIT_MAX).until(() -> removed.isVoter(leader.replicaId()));
+        }
     }
 
     /** The replicas must then survive every later step with this partition. */

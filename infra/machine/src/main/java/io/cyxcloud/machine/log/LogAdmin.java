@@ -92,9 +92,15 @@ final class LogAdmin implements AutoCloseable {
                                 Optional.of(new NewPartitionReassignment(replicas)));
                 case LogStep.CancelReassignment(String topic, int partition) ->
                         moves.put(new TopicPartition(topic, partition), Optional.empty());
-                case LogStep.AddVoter(int id) ->
+                case LogStep.AddVoter(int id) -> {
+                    if (findVoter(id).isEmpty()) {
                         cluster.addVoter(admin, id).ifPresent(results::add);
-                case LogStep.RemoveVoter(int id) -> removeVoter(id).ifPresent(results::add);
+                    }
+                }
+                case LogStep.RemoveVoter(int id) ->
+                        findVoter(id)
+                                .map(voter -> admin.removeRaftVoter(id, voter.replicaDirectoryId()))
+                                .ifPresent(removal -> results.add(removal.all()));
                 case LogStep.Unregister(int id) -> results.add(admin.unregisterBroker(id).all());
             }
         }
@@ -113,13 +119,14 @@ final class LogAdmin implements AutoCloseable {
                 AlterConfigOp.OpType.SET);
     }
 
-    private Optional<KafkaFuture<Void>> removeVoter(int id)
+    /**
+     * Must precede each change of voters. A broker of Kafka 4.2 keeps forwarding those changes to a
+     * former controller, until another kind of request makes it look for the active one.
+     */
+    private Optional<QuorumInfo.ReplicaState> findVoter(int id)
             throws ExecutionException, InterruptedException {
         QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-        return quorum.voters().stream()
-                .filter(voter -> voter.replicaId() == id)
-                .findFirst()
-                .map(voter -> admin.removeRaftVoter(id, voter.replicaDirectoryId()).all());
+        return quorum.voters().stream().filter(voter -> voter.replicaId() == id).findFirst();
     }
 
     @Override
