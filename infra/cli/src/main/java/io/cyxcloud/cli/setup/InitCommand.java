@@ -11,7 +11,6 @@ import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
@@ -90,27 +89,6 @@ public final class InitCommand implements Callable<Integer> {
         }
     }
 
-    /** Once a process has a certificate, a new shared secret would not match the deployed one. */
-    private static void requireCompleteIfInUse(SecretsDirectory secrets) throws IOException {
-        if (!Files.isDirectory(secrets.pki())) {
-            return;
-        }
-        try (var certificates = Files.newDirectoryStream(secrets.pki(), "*-*.crt")) {
-            boolean isInUse = certificates.iterator().hasNext();
-            for (Path file :
-                    List.of(
-                            secrets.pki().resolve("ca.key"),
-                            secrets.keyFile(),
-                            secrets.credentials())) {
-                if (isInUse && !Files.exists(file)) {
-                    throw new OperatorException(
-                            file
-                                    + " is missing, and a new one would not match the cluster's. Put it back, or use another --dir for a new cluster");
-                }
-            }
-        }
-    }
-
     private static void requireUsable(PeerIdentity identity, TlsFiles files) {
         try {
             TlsSnapshot tls = TlsSnapshot.read(files);
@@ -137,7 +115,7 @@ public final class InitCommand implements Callable<Integer> {
         SecretsDirectory secrets = new SecretsDirectory(dir);
         Path pki = secrets.pki();
         Path keys = secrets.keyFile();
-        requireCompleteIfInUse(secrets);
+        secrets.requireCompleteIfInUse();
         CertificateAuthority authority;
         try {
             authority = secrets.createMissing(RootCredentials::random);

@@ -88,7 +88,8 @@ final class Bay {
 
     private boolean writeFile() throws IOException {
         Path shared =
-                DurableFiles.createDirectories(path.resolve(Disk.SHARED), RunDirectory.PRIVATE);
+                DurableFiles.createDirectories(
+                        path.resolve(Disk.SHARED), DurableFiles.PRIVATE_DIRECTORY);
         DurableFiles.replace(shared.resolve("probe"), "probe\n");
         return Files.deleteIfExists(shared.resolve("probe"));
     }
@@ -110,7 +111,7 @@ final class Bay {
             if (DiskLabel.existsIn(path)) {
                 throw new IOException("another process has just formatted it");
             }
-            return DurableFiles.createDirectories(shared, RunDirectory.PRIVATE);
+            return DurableFiles.createDirectories(shared, DurableFiles.PRIVATE_DIRECTORY);
         });
     }
 

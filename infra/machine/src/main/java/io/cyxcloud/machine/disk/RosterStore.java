@@ -142,7 +142,7 @@ public final class RosterStore {
         if (!names.isEmpty()
                 && !names.contains(identity.name())
                 && !(Files.exists(file) && Files.readAllLines(file).equals(names))) {
-            DurableFiles.createDirectories(run.pki(), RunDirectory.PRIVATE);
+            DurableFiles.createDirectories(run.pki(), DurableFiles.PRIVATE_DIRECTORY);
             DurableFiles.replace(file, String.join("\n", names) + "\n");
         }
     }

@@ -14,16 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -40,10 +36,6 @@ import java.util.stream.Stream;
  * </pre>
  */
 public record RunDirectory(Path root) {
-    /** Mode 700. */
-    public static final FileAttribute<Set<PosixFilePermission>> PRIVATE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-
     /** Where the systemd unit's server runs. */
     private static final Path SYSTEM_BASE = Path.of("/run/cyxcloud");
 
@@ -85,7 +77,7 @@ public record RunDirectory(Path root) {
      */
     public void claim() throws IOException {
         Path base = base();
-        if (!isOwn(base) && !isOwn(Files.createDirectories(base, PRIVATE))) {
+        if (!isOwn(base) && !isOwn(Files.createDirectories(base, DurableFiles.PRIVATE_DIRECTORY))) {
             throw new OperatorException(
                     ("%s would hold the cluster's keys, but is a link, belongs to another user or is"
                                     + " writable by others. Remove it, or set RUNTIME_DIRECTORY to a"
@@ -93,7 +85,7 @@ public record RunDirectory(Path root) {
                             .formatted(base));
         }
         if (!Files.isDirectory(shared())) {
-            Files.createDirectories(shared(), PRIVATE);
+            Files.createDirectories(shared(), DurableFiles.PRIVATE_DIRECTORY);
         }
         // Cleaners of temporary files go by age.
         FileTime now = FileTime.from(Instant.now());

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
@@ -192,7 +193,8 @@ public final class PeerAdmin {
             Edit<T> edit)
             throws IOException {
         // If this command is killed, the server deletes the copy together with its own keys.
-        Path copy = Files.createTempDirectory(run.shared(), "edit-", RunDirectory.PRIVATE);
+        Path copy =
+                Files.createTempDirectory(run.shared(), "edit-", DurableFiles.PRIVATE_DIRECTORY);
         try {
             SharedFiles.write(copy, before);
             T result = edit.apply(copy);

@@ -352,7 +352,8 @@ public final class SharedFiles {
         if (CheckedJson.has(file, text)) {
             return;
         }
-        DurableFiles.createDirectories(requireNonNull(file.getParent()), RunDirectory.PRIVATE);
+        DurableFiles.createDirectories(
+                requireNonNull(file.getParent()), DurableFiles.PRIVATE_DIRECTORY);
         DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
     }
 
@@ -368,6 +369,6 @@ public final class SharedFiles {
     /** Removes what an interrupted first start has left, which may be from another CA. */
     private static void clear(RunDirectory run) throws IOException {
         DirectoryTree.delete(run.shared());
-        DurableFiles.createDirectories(run.shared(), RunDirectory.PRIVATE);
+        DurableFiles.createDirectories(run.shared(), DurableFiles.PRIVATE_DIRECTORY);
     }
 }

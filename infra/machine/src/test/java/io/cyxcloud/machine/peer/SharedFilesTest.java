@@ -3,6 +3,7 @@ package io.cyxcloud.machine.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.runtime.pki.PemFiles;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -32,7 +33,7 @@ class SharedFilesTest {
                 assertThat(RunDirectory.ofDisk(disk)).contains(machine.run());
                 Files.setPosixFilePermissions(step, PosixFilePermissions.fromString("rwx---rwx"));
                 assertThat(RunDirectory.ofDisk(disk)).isEmpty();
-                Files.setPosixFilePermissions(step, RunDirectory.PRIVATE.value());
+                Files.setPosixFilePermissions(step, DurableFiles.PRIVATE_DIRECTORY.value());
             }
             Files.delete(machine.run().serverFile());
             assertThat(RunDirectory.ofDisk(disk)).isEmpty();

@@ -7,8 +7,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -19,23 +17,17 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Reads and writes PEM files. Certificates are world-readable; keys (PKCS#8) and directories are
  * private to the owner.
  */
 public final class PemFiles {
-
-    private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY =
-            PosixFilePermissions.fromString("rwx------");
-
     private PemFiles() {}
 
     static void createPrivateDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            DurableFiles.createDirectories(
-                    directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY_DIRECTORY));
+            DurableFiles.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
         }
     }
 

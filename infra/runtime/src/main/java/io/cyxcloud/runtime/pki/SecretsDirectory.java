@@ -1,10 +1,12 @@
 package io.cyxcloud.runtime.pki;
 
 import io.cyxcloud.runtime.config.sections.KeySection;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +26,28 @@ public record SecretsDirectory(Path root) {
     /** Returns the file of the {@link RootCredentials}. */
     public Path credentials() {
         return root.resolve("credentials");
+    }
+
+    /**
+     * Throws {@link OperatorException} if a shared secret is missing although a process has a
+     * certificate, because a new secret would not match the deployed one.
+     */
+    public void requireCompleteIfInUse() throws IOException {
+        if (!Files.isDirectory(pki())) {
+            return;
+        }
+        try (var certificates = Files.newDirectoryStream(pki(), "*-*.crt")) {
+            if (!certificates.iterator().hasNext()) {
+                return;
+            }
+        }
+        for (Path file : List.of(pki().resolve("ca.key"), keyFile(), credentials())) {
+            if (!Files.exists(file)) {
+                throw new OperatorException(
+                        file
+                                + " is missing, and a new one would not match the cluster's. Put it back, or use another --dir for a new cluster");
+            }
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import static io.cyxcloud.server.machine.ServerEnvironment.clusterSecret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
@@ -171,7 +172,7 @@ class MachineFilesTest {
 
             Files.setPosixFilePermissions(base, PosixFilePermissions.fromString("rwxrwxrwx"));
             loads.forEach(load -> assertThatThrownBy(load).hasMessageContaining("is not trusted"));
-            Files.setPosixFilePermissions(base, RunDirectory.PRIVATE.value());
+            Files.setPosixFilePermissions(base, DurableFiles.PRIVATE_DIRECTORY.value());
 
             Files.createSymbolicLink(base, Files.move(base, moved));
             loads.forEach(load -> assertThatThrownBy(load).hasMessageContaining("is not trusted"));

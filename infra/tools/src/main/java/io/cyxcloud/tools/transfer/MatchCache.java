@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -54,9 +53,7 @@ final class MatchCache {
 
     /** Replaces the file with the given matches. */
     void write(Stream<NamedMatch> matches, Instant now) throws IOException {
-        DurableFiles.createDirectories(
-                directory,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        DurableFiles.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
         try (Stream<Path> all = Files.list(directory)) {
             for (Path other : all.toList()) {
                 // Unlike Files, File does not throw if another mirror has just removed it.

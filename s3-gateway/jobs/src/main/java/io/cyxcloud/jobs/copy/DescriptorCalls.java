@@ -28,6 +28,8 @@ final class DescriptorCalls {
     static final int O_NOFOLLOW =
             System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
 
+    static final int EFFECTIVE_USER = (int) call(link("geteuid", FunctionDescriptor.of(JAVA_INT)));
+
     private static final int O_CLOEXEC = 02000000;
     private static final int PATH_MAX = 4096;
     private static final int ENOENT = 2;
@@ -96,10 +98,6 @@ final class DescriptorCalls {
 
     static void close(int descriptor) {
         var _ = call(CLOSE, descriptor);
-    }
-
-    static int effectiveUser() {
-        return (int) call(link("geteuid", FunctionDescriptor.of(JAVA_INT)));
     }
 
     private static Object call(MethodHandle function, Object... arguments) {

@@ -148,7 +148,7 @@ public final class PinnedFile implements AutoCloseable {
     }
 
     private void requireTrusted(PinnedFile link, Object alsoTrusted) throws IOException {
-        List<Object> trusted = List.of(0, DescriptorCalls.effectiveUser(), alsoTrusted);
+        List<Object> trusted = List.of(0, DescriptorCalls.EFFECTIVE_USER, alsoTrusted);
         if (!trusted.contains(link.owner()) || !trusted.contains(owner())) {
             throw new FileSystemException(
                     null,

@@ -2,7 +2,7 @@ package io.cyxcloud.testkit.cluster;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cyxcloud.machine.disk.RunDirectory;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ final class DevContainer {
         String run =
                 Files.createDirectories(
                                 Path.of(System.getProperty("java.io.tmpdir"), "cyxcloud-" + owner),
-                                RunDirectory.PRIVATE)
+                                DurableFiles.PRIVATE_DIRECTORY)
                         .toString();
         GenericContainer<?> container =
                 new GenericContainer<>(DockerImageName.parse(image))

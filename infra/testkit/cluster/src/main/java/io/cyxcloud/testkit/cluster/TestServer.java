@@ -3,6 +3,7 @@ package io.cyxcloud.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.process.DirectoryTree;
@@ -14,7 +15,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -103,9 +103,7 @@ public final class TestServer implements AutoCloseable {
         this.wrapper = List.copyOf(wrapper);
         this.javaFlags = List.copyOf(javaFlags);
         this.directory = Files.createDirectories(directory);
-        Files.createDirectories(
-                directory.resolve("run"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(directory.resolve("run"), DurableFiles.PRIVATE_DIRECTORY);
     }
 
     /** Creates a machine for {@link #loopbackOptions}, whose processes are short-lived. */
