@@ -128,11 +128,11 @@ class SmallHeapTest {
             }
         }
         Path restored = directory.resolve("restored");
-        SalvageReport report =
-                new Salvage(List.of(disk), keys, List.of(), System.out::println)
-                        .run(new Salvage.Selection(Set.of(), false), new DirectoryTarget(restored));
-
-        assertThat(report.versionCount()).isEqualTo(2 * PAGE);
+        try (Salvage salvage = new Salvage(List.of(disk), keys, List.of(), System.out::println);
+                DirectoryTarget target = new DirectoryTarget(restored)) {
+            SalvageReport report = salvage.run(new Salvage.Selection(Set.of(), false), target);
+            assertThat(report.versionCount()).isEqualTo(2 * PAGE);
+        }
         for (int i = 0; i < 2 * PAGE; i++) {
             assertThat(restored.resolve("b/" + PADDING + i))
                     .hasContent("#" + ((PAGES - 2) * PAGE + i));

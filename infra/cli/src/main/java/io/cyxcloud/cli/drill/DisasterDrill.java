@@ -275,10 +275,9 @@ public final class DisasterDrill {
         Path directory = scratch.resolve("salvaged");
         KeyRing keys = FileKeyProvider.open(disks().getFirst().keyFile());
         List<Path> shards = disks().stream().map(Disk::shards).toList();
-        try (Salvage salvage = new Salvage(shards, keys, List.of(), progress)) {
-            var _ =
-                    salvage.run(
-                            new Selection(Set.of(BUCKET), false), new DirectoryTarget(directory));
+        try (Salvage salvage = new Salvage(shards, keys, List.of(), progress);
+                DirectoryTarget target = new DirectoryTarget(directory)) {
+            var _ = salvage.run(new Selection(Set.of(BUCKET), false), target);
         }
         return new DrillReport.Salvaged(
                 written.count(),

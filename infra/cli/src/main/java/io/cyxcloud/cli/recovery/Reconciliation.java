@@ -18,6 +18,7 @@ import io.cyxcloud.server.roles.LogGuard;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -138,10 +139,13 @@ record Reconciliation(
     /** Saves the lost changes durably, because the rebuild deletes their events. */
     private long saveLostChanges(CyxConfig.Kafka kafka, Path file)
             throws IOException, InterruptedException {
+        DurableFiles.requireRegularIfPresent(file, LinkOption.NOFOLLOW_LINKS);
         boolean created = DurableFiles.create(file, new byte[0], DurableFiles.OWNER_ONLY);
         long count;
         try (var lines =
-                new PrintWriter(Files.newBufferedWriter(file, StandardOpenOption.APPEND))) {
+                new PrintWriter(
+                        Files.newBufferedWriter(
+                                file, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS))) {
             count = LostChanges.find(kafka, lines::println, progress);
             if (lines.checkError()) {
                 throw new OperatorException(

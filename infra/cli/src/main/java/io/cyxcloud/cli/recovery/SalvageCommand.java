@@ -140,7 +140,9 @@ public final class SalvageCommand implements Callable<Integer> {
                 throw new OperatorException(
                         "--versions needs --to s3://, because a directory holds one file per key");
             }
-            return salvage.run(new Selection(buckets, false), new DirectoryTarget(Path.of(to)));
+            try (DirectoryTarget target = new DirectoryTarget(Path.of(to))) {
+                return salvage.run(new Selection(buckets, false), target);
+            }
         }
         try (EndpointTarget target = new EndpointTarget(endpoint.open(), versions)) {
             return salvage.run(new Selection(buckets, versions), target);

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.simulate;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
@@ -13,7 +14,7 @@ import io.cyxcloud.simulator.SimulationReport;
 import io.cyxcloud.simulator.checkpoint.CheckpointSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -178,11 +179,14 @@ public final class SimulateCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
+        if (plot != null) {
+            DurableFiles.requireRegularIfPresent(plot, LinkOption.NOFOLLOW_LINKS);
+        }
         SimulationReport report = new SimulationReport(run(err));
         err.println("checkpoints: " + runCheckpointModel());
         err.flush();
         if (plot != null) {
-            Files.writeString(plot, report.svg());
+            DurableFiles.replace(plot, report.svg());
         }
         out.print(json ? report.json() + "\n" : report.text());
         out.flush();

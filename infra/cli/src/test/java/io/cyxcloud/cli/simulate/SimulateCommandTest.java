@@ -38,6 +38,15 @@ class SimulateCommandTest {
     }
 
     @Test
+    void thePlotDoesNotFollowALink(@TempDir Path directory) throws IOException {
+        Path other = Files.writeString(directory.resolve("other"), "kept");
+        Path plot = Files.createSymbolicLink(directory.resolve("plot.svg"), other);
+        assertThat(run("simulate", "--plot=" + plot)).isEqualTo(1);
+        assertThat(err.toString()).contains("it is not a regular file");
+        assertThat(other).hasContent("kept");
+    }
+
+    @Test
     void outputIsDeterministic() throws IOException {
         String[] options = {
             "simulate", "--years=0.005", "--machines=30", "--chunks=300", "--afr=60", "--json"

@@ -2,16 +2,16 @@ package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.FilePrograms;
-import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,29 +20,23 @@ import java.util.concurrent.atomic.LongAdder;
  * Restores salvaged objects into a directory, with one subdirectory per bucket. Only the newest
  * version of an object is kept. Files are durable only after {@link #finish}.
  */
-public final class DirectoryTarget implements SalvageTarget {
+public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
     /** Above this, one sync of the file system is cheaper, although it waits for other writers. */
     private static final int FILES_SYNCED_MAX = 1_000;
 
     private final LongAdder storedCount = new LongAdder();
+    private final Path given;
+
+    /** Clients chose the names and the content, so no other user may redirect the files. */
+    private final PinnedFile pinned;
+
     private final Path directory;
 
-    /**
-     * Creates the directory, which only its owner may enter.
-     *
-     * @throws OperatorException if it exists and is not empty
-     */
+    /** Claims the directory; see {@link PinnedFile#claimEmptyDirectory}. */
     public DirectoryTarget(Path directory) throws IOException {
-        this.directory =
-                DurableFiles.createDirectories(
-                        directory.toAbsolutePath(),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
-        try (var entries = Files.list(directory)) {
-            if (entries.findAny().isPresent()) {
-                throw new OperatorException(directory + " is not empty");
-            }
-        }
+        this.given = directory;
+        this.pinned = PinnedFile.claimEmptyDirectory(directory);
+        this.directory = pinned.path();
     }
 
     @Override
@@ -62,12 +56,16 @@ public final class DirectoryTarget implements SalvageTarget {
         if (place instanceof Local(Path target)) {
             storedCount.increment();
             Path parent = isMarker ? target : Objects.requireNonNull(target.getParent());
-            if (!Files.isDirectory(parent)) {
-                Files.createDirectories(parent);
-            }
-            if (!isMarker) {
-                Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
-                Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+            try {
+                if (!Files.isDirectory(parent)) {
+                    Files.createDirectories(parent);
+                }
+                if (!isMarker) {
+                    Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
+                    Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+                }
+            } catch (FileSystemException e) {
+                throw PinnedFile.naming(given.resolve(directory.relativize(target)), e);
             }
         }
     }
@@ -85,5 +83,10 @@ public final class DirectoryTarget implements SalvageTarget {
     @Override
     public Path scratch() {
         return directory;
+    }
+
+    @Override
+    public void close() {
+        pinned.close();
     }
 }

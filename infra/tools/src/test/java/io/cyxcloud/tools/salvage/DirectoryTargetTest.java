@@ -11,8 +11,12 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +26,19 @@ class DirectoryTargetTest {
 
     @TempDir private Path directory;
 
-    private void store(DirectoryTarget target, String key, String text) throws IOException {
+    private DirectoryTarget target;
+
+    @BeforeEach
+    void open() throws IOException {
+        target = new DirectoryTarget(directory.resolve("restored"));
+    }
+
+    @AfterEach
+    void close() {
+        target.close();
+    }
+
+    private void store(String key, String text) throws IOException {
         Path file = Files.writeString(directory.resolve("brought back"), text);
         StreamOrigin origin = StreamOrigin.of("photos", key, ObjectAttributes.DEFAULT);
         Inline body = new Inline(KEY, Bytes.EMPTY, text.length());
@@ -31,11 +47,10 @@ class DirectoryTargetTest {
 
     @Test
     void restoresObjectsAsFilesAndMarkersAsDirectories() throws IOException {
-        DirectoryTarget target = new DirectoryTarget(directory.resolve("restored"));
         target.begin(List.of("photos"));
-        store(target, "2026/", "");
-        store(target, "2026/cat", "meow");
-        store(target, "2026/cat", "purr");
+        store("2026/", "");
+        store("2026/cat", "meow");
+        store("2026/cat", "purr");
         Path photos = directory.resolve("restored/photos");
         assertThat((int) Files.getAttribute(directory.resolve("restored"), "unix:mode") & 0777)
                 .isEqualTo(0700);
@@ -47,13 +62,53 @@ class DirectoryTargetTest {
 
     @Test
     void anotherSpellingOfAKeyDoesNotOverwriteItsFile() throws IOException {
-        DirectoryTarget target = new DirectoryTarget(directory.resolve("restored"));
-        store(target, "a/b", "first");
+        store("a/b", "first");
 
         for (String key : List.of("a//b", "a/b/")) {
-            assertThatThrownBy(() -> store(target, key, "other"))
+            assertThatThrownBy(() -> store(key, "other"))
                     .hasMessageContaining("not a valid file name");
         }
         assertThat(directory.resolve("restored/photos/a/b")).hasContent("first");
+    }
+
+    @Test
+    void aFailureNamesTheFileAsTheUserDoes() throws IOException {
+        store("a", "first");
+        assertThatThrownBy(() -> store("a/b/c", "second"))
+                .hasMessageStartingWith(directory.resolve("restored/photos/a/b/c") + ": ");
+    }
+
+    @Test
+    void aSwappedDirectoryDoesNotRedirectTheFiles() throws IOException {
+        Path moved = Files.move(directory.resolve("restored"), directory.resolve("moved"));
+        Path other = Files.createDirectory(directory.resolve("other"));
+        Files.createSymbolicLink(directory.resolve("restored"), other);
+        store("cat", "meow");
+        target.finish();
+        assertThat(other).isEmptyDirectory();
+        assertThat(moved.resolve("photos/cat")).hasContent("meow");
+    }
+
+    @Test
+    void aUsedDirectoryIsRefusedAndKeepsItsMode() throws IOException {
+        Files.setAttribute(directory, "unix:mode", 0755);
+        assertThatThrownBy(() -> new DirectoryTarget(directory).close())
+                .hasMessage(directory + ": it is not empty");
+        assertThat((int) Files.getAttribute(directory, "unix:mode") & 0777).isEqualTo(0755);
+    }
+
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void anotherUsersLinkOrDirectoryIsRefused() throws IOException {
+        Path empty = Files.createDirectory(directory.resolve("empty"));
+        Path link = Files.createSymbolicLink(directory.resolve("link"), empty);
+        Files.setAttribute(link, "unix:uid", 65_534, LinkOption.NOFOLLOW_LINKS);
+        assertThatThrownBy(() -> new DirectoryTarget(link.resolve("restored")).close())
+                .hasMessageContaining("another user controls the link " + link);
+
+        Files.setAttribute(empty, "unix:uid", 65_534);
+        assertThatThrownBy(() -> new DirectoryTarget(empty).close())
+                .hasMessageContaining("it belongs to another user");
+        assertThat(empty).isEmptyDirectory();
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -81,19 +82,79 @@ public final class PinnedFile implements AutoCloseable {
         }
     }
 
+    /**
+     * Pins a directory that only this user can change from now on. It is created if it is missing,
+     * and gets mode 700 where the file system has modes. The caller must close it.
+     *
+     * @throws FileSystemException if it belongs to another user, or is not empty
+     */
+    public static PinnedFile claimEmptyDirectory(Path directory) throws IOException {
+        try {
+            PinnedFile pinned = walk(DescriptorCalls.AT_FDCWD, bytes(directory), true, new Trail());
+            try {
+                pinned.claim();
+            } catch (IOException e) {
+                pinned.close();
+                throw e;
+            }
+            return pinned;
+        } catch (FileSystemException e) {
+            throw naming(directory, e);
+        }
+    }
+
+    private void claim() throws IOException {
+        requireEmpty();
+        // Some file systems give all files another owner than the user who creates them.
+        Path probe = DurableFiles.temporarySibling(path().resolve("owner"));
+        try (PinnedFile created = createEntry(probe, 0600)) {
+            if (!created.owner().equals(owner())) {
+                throw new FileSystemException(
+                        null, null, "it belongs to another user; give a new directory inside it");
+            }
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+        try {
+            Files.setPosixFilePermissions(path(), DurableFiles.PRIVATE_DIRECTORY.value());
+        } catch (FileSystemException _) {
+            // Only a file system without modes refuses the owner.
+        }
+        requireEmpty(); // Others may have written to it until now.
+    }
+
+    private void requireEmpty() throws IOException {
+        try (var entries = Files.list(path())) {
+            if (entries.findAny().isPresent()) {
+                throw new FileSystemException(null, null, "it is not empty");
+            }
+        } catch (NotDirectoryException _) {
+            throw new FileSystemException(null, null, "it is not a directory");
+        }
+    }
+
     private static <T> T run(Path file, Path path, boolean creates, Action<T> action)
             throws IOException {
         try (PinnedFile pinned =
                 walk(DescriptorCalls.AT_FDCWD, bytes(path), creates, new Trail())) {
             return action.run(pinned);
-        } catch (AccessDeniedException _) {
-            throw new AccessDeniedException(file.toString());
-        } catch (NoSuchFileException _) {
-            throw new NoSuchFileException(file.toString());
         } catch (FileSystemException e) {
-            String reason = Objects.requireNonNullElse(e.getReason(), e.getClass().getSimpleName());
-            throw new FileSystemException(file.toString(), null, reason);
+            throw naming(file, e);
         }
+    }
+
+    /** Returns a failure that names a path which the user knows, in place of a descriptor's. */
+    public static FileSystemException naming(Path file, FileSystemException failure) {
+        return switch (failure) {
+            case AccessDeniedException _ -> new AccessDeniedException(file.toString());
+            case NoSuchFileException _ -> new NoSuchFileException(file.toString());
+            default ->
+                    new FileSystemException(
+                            file.toString(),
+                            null,
+                            Objects.requireNonNullElse(
+                                    failure.getReason(), failure.getClass().getSimpleName()));
+        };
     }
 
     private static PinnedFile walk(int start, String path, boolean creates, Trail trail)
@@ -153,7 +214,7 @@ public final class PinnedFile implements AutoCloseable {
             throw new FileSystemException(
                     null,
                     null,
-                    "another user controls the link %s, and it may lead to files that are not theirs. If you trust it, transfer the target by its own name"
+                    "another user controls the link %s, and it may lead to files that are not theirs. If you trust it, give the target by its own name"
                             .formatted(Files.readSymbolicLink(link.path())));
         }
     }
