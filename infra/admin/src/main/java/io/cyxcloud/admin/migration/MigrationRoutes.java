@@ -17,6 +17,7 @@ import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.jobs.copy.BucketPage;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.RateLimit;
@@ -42,7 +43,6 @@ import io.cyxcloud.s3.cache.BucketCache;
 import io.cyxcloud.s3.policy.core.AccountId;
 import io.cyxcloud.s3.policy.core.Action;
 import io.cyxcloud.s3.policy.core.PolicyRequest;
-import io.cyxcloud.s3.protocol.core.XmlElement;
 import io.cyxcloud.s3.request.ReadThrough;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -89,20 +89,13 @@ public final class MigrationRoutes {
         try (RawS3Client client = source.open()) {
             String token = null;
             do {
-                XmlElement page =
-                        client.readXml(
-                                S3Request.of("GET", "", "").with("continuation-token", token));
-                int countBefore = names.size();
-                page.all("Buckets")
-                        .forEach(list ->
-                                list.all("Bucket")
-                                        .forEach(one ->
-                                                names.add(
-                                                        Objects.toString(
-                                                                one.childText("Name"), ""))));
-                token = Objects.toString(page.childText("ContinuationToken"), "");
+                S3Request next = S3Request.of("GET", "", "").with("continuation-token", token);
+                BucketPage page = BucketPage.parse(client.readXml(next));
+                page.buckets()
+                        .forEach(one -> names.add(Objects.toString(one.childText("Name"), "")));
+                token = page.token();
                 if (!token.isEmpty()
-                        && (names.size() == countBefore || names.size() > SOURCE_BUCKETS_MAX)) {
+                        && (page.buckets().isEmpty() || names.size() > SOURCE_BUCKETS_MAX)) {
                     throw AdminException.conflict(
                             "the source's list of buckets does not end; name the buckets instead");
                 }

@@ -54,6 +54,10 @@ public final class EndpointOptions {
             throw new OperatorException(
                     "--direct cannot be combined with --endpoint, --profile, --region or --ca-bundle");
         }
+        if (aws.remote(cluster, System.getenv()).isPresent()) {
+            throw new OperatorException(
+                    "--direct cannot use the endpoint of the AWS environment or profile. Select a cluster with --data or --config");
+        }
         try {
             EmbeddedGateway gateway = EmbeddedGateway.start(cluster.gatewayLoader("--direct"));
             RootCredentials root = gateway.root();

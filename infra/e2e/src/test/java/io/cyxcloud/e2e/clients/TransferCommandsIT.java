@@ -7,11 +7,13 @@ import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.e2e.operations.AdminSession;
 import io.cyxcloud.e2e.operations.S3Relay;
 import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
+import io.cyxcloud.testkit.cluster.TestServer;
 import io.cyxcloud.tools.transfer.CopySettings;
 import io.cyxcloud.tools.transfer.Moves;
 import io.cyxcloud.tools.transfer.S3Connection;
@@ -93,6 +95,23 @@ class TransferCommandsIT {
                                 1, "mirror", "--delete", remote, back.toString(), "--data", data))
                 .contains("refusing to delete everything");
         assertThat(back.resolve("a b/new")).exists();
+    }
+
+    @Test
+    void anEndpointThatCannotBeUsedIsAnError(TestBucketClient objects) throws Exception {
+        RootCredentials root = cluster.root();
+        try (TestServer machine = new TestServer(directory)) {
+            machine.setEnvironment(
+                    Map.of(
+                            "AWS_ENDPOINT_URL", cluster.endpoint() + "/" + objects.name(),
+                            "AWS_ACCESS_KEY_ID", root.accessKey(),
+                            "AWS_SECRET_ACCESS_KEY", root.secret()));
+            TestServer.Result listed = machine.run("ls");
+            assertThat(listed.errors()).contains("not a list of buckets");
+            assertThat(listed.exitCode()).isEqualTo(1);
+            assertThat(machine.run("ls", "--direct").errors())
+                    .contains("--direct cannot use the endpoint");
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.cyxcloud.tools.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.jobs.copy.BucketPage;
 import io.cyxcloud.jobs.copy.ListedContent;
 import io.cyxcloud.jobs.copy.RemoteBucket;
 import io.cyxcloud.jobs.copy.Retries;
@@ -93,13 +94,12 @@ public final class S3Endpoint implements AutoCloseable {
     public void buckets(Consumer<Bucket> sink) {
         String token = null;
         do {
-            XmlElement page =
-                    xml(
-                            S3Request.of("GET", "", "")
-                                    .with("max-buckets", "10000")
-                                    .with("continuation-token", token));
-            for (XmlElement bucket :
-                    page.all("Buckets").stream().flatMap(all -> all.children().stream()).toList()) {
+            S3Request next =
+                    S3Request.of("GET", "", "")
+                            .with("max-buckets", "10000")
+                            .with("continuation-token", token);
+            BucketPage page = request(_ -> BucketPage.parse(client.readXml(next)));
+            for (XmlElement bucket : page.buckets()) {
                 String created = bucket.childText("CreationDate");
                 sink.accept(
                         new Bucket(
@@ -108,8 +108,8 @@ public final class S3Endpoint implements AutoCloseable {
                                         ? null
                                         : Instant.ofEpochMilli(IsoTime.parse(created))));
             }
-            token = page.childText("ContinuationToken");
-        } while (token != null && !token.isEmpty());
+            token = page.token();
+        } while (!token.isEmpty());
     }
 
     /** Creates a bucket in the signing region. */
