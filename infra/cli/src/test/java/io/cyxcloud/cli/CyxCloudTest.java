@@ -279,4 +279,10 @@ class CyxCloudTest {
         assertThat(err.toString()).contains(message);
         assertThat(parent).isEmptyDirectory();
     }
+
+    @Test
+    void aReplayRefusesADirectoryThatRocksDbCannotName() {
+        assertThat(run("log", "replay", "--into=d\ud83d\udce6")).isEqualTo(1);
+        assertThat(err.toString()).contains("above U+FFFF");
+    }
 }

@@ -12,6 +12,7 @@ import io.cyxcloud.placement.replay.ReplayStart;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -67,6 +68,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
+        DirectoryTree.requireUsableName(into);
         boolean toDigests = to != null && Files.isRegularFile(Path.of(to));
         List<PartitionDigest> live =
                 toDigests ? DigestReport.parse(Files.readString(Path.of(to))) : List.of();

@@ -1,13 +1,26 @@
 package io.cyxcloud.runtime.process;
 
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
-/** Deletes directory trees. */
+/** Checks and deletes directory trees. */
 public final class DirectoryTree {
     private DirectoryTree() {}
+
+    /**
+     * Throws {@link OperatorException} unless RocksDB can use a directory. RocksJava 10.1.3 passes
+     * paths in JNI's modified UTF-8, which differs above U+FFFF.
+     */
+    public static void requireUsableName(Path directory) {
+        String name = directory.toAbsolutePath().toString();
+        if (name.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new OperatorException(
+                    name + " has a character above U+FFFF, such as an emoji; rename the directory");
+        }
+    }
 
     /** Deletes a directory recursively, if it exists. Lists one directory at a time. */
     public static void delete(Path root) throws IOException {

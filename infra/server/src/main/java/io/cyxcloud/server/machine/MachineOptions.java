@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -32,17 +33,8 @@ public record MachineOptions(
         directories = List.copyOf(directories);
         metadataDirectories = List.copyOf(metadataDirectories);
         environment = Map.copyOf(environment);
-        directories.forEach(MachineOptions::requireUsableName);
-        metadataDirectories.forEach(MachineOptions::requireUsableName);
-    }
-
-    /** RocksJava 10.1.3 passes paths in JNI's modified UTF-8, which differs above U+FFFF. */
-    private static void requireUsableName(Path directory) {
-        String name = directory.toAbsolutePath().toString();
-        if (name.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
-            throw new OperatorException(
-                    name + " has a character above U+FFFF, such as an emoji; rename the directory");
-        }
+        directories.forEach(DirectoryTree::requireUsableName);
+        metadataDirectories.forEach(DirectoryTree::requireUsableName);
     }
 
     /** Returns the options of a machine that joins no cluster, in this process's environment. */

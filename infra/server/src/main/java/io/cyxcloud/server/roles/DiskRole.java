@@ -14,6 +14,7 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.metrics.HealthChecks;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.wiring.MetadataShardSource;
 import io.cyxcloud.server.metrics.DiskMeters;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
@@ -78,6 +79,7 @@ public final class DiskRole {
                     "disk.id: names such as m1 and m1-d1 are reserved for servers");
         }
         List<Path> directories = config.diskDirs();
+        directories.forEach(DirectoryTree::requireUsableName);
         directories.forEach(DataFormat::requireReadable);
         WorkingDirectories.forEach(directories, "check the format of", DataFormat.SHARDS::require);
         CloseableStack parts = new CloseableStack();
