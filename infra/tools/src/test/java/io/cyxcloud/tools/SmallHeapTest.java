@@ -128,7 +128,7 @@ class SmallHeapTest {
             }
         }
         Path restored = directory.resolve("restored");
-        try (Salvage salvage = new Salvage(List.of(disk), keys, List.of(), System.out::println);
+        try (Salvage salvage = new Salvage(List.of(disk), keys, List.of(), IO::println);
                 DirectoryTarget target = new DirectoryTarget(restored)) {
             SalvageReport report = salvage.run(new Salvage.Selection(Set.of(), false), target);
             assertThat(report.versionCount()).isEqualTo(2 * PAGE);
