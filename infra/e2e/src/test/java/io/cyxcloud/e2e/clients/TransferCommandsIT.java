@@ -106,9 +106,10 @@ class TransferCommandsIT {
                             "AWS_ENDPOINT_URL", cluster.endpoint() + "/" + objects.name(),
                             "AWS_ACCESS_KEY_ID", root.accessKey(),
                             "AWS_SECRET_ACCESS_KEY", root.secret()));
-            TestServer.Result listed = machine.run("ls");
-            assertThat(listed.errors()).contains("not a list of buckets");
-            assertThat(listed.exitCode()).isEqualTo(1);
+            TestServer.Result created = machine.run("mb", "s3://inner");
+            assertThat(created.errors()).contains("not a list of buckets");
+            assertThat(created.exitCode()).isEqualTo(1);
+            assertThat(objects.keys()).isEmpty();
             assertThat(machine.run("ls", "--direct").errors())
                     .contains("--direct cannot use the endpoint");
         }

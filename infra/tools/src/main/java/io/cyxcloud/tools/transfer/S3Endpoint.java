@@ -112,6 +112,25 @@ public final class S3Endpoint implements AutoCloseable {
         } while (!token.isEmpty());
     }
 
+    /**
+     * Throws if the endpoint's URL leads to a bucket, in which the other requests would address
+     * objects. Nothing is known if the caller may not list it.
+     */
+    public void requireService() {
+        var _ =
+                request(_ -> {
+                    try {
+                        return BucketPage.parse(client.readXml(S3Request.of("GET", "", "")))
+                                .buckets();
+                    } catch (RejectedRequestException e) {
+                        if (e.isTransient() || e.code().equals("NoSuchBucket")) {
+                            throw e;
+                        }
+                        return List.of();
+                    }
+                });
+    }
+
     /** Creates a bucket in the signing region. */
     public void createBucket(String name) {
         call(S3Request.of("PUT", name, ""), bucketConfiguration(region));
