@@ -109,7 +109,7 @@ public final class MigrationRoutes {
     private static AdminException unreadable(
             RemoteStore source, String subject, IOException cause) {
         return AdminException.conflict(
-                "the console cannot list %s at %s: %s. Check the endpoint, the region and the key pair"
+                "the cluster cannot list %s at %s (%s). Check the endpoint, the region and the key pair"
                         .formatted(subject, source, cause.getMessage()));
     }
 

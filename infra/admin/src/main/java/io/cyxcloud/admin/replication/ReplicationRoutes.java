@@ -133,7 +133,7 @@ public final class ReplicationRoutes {
             return id != null;
         } catch (IOException e) {
             throw AdminException.conflict(
-                    "the console cannot read %s: %s. Check the endpoint, the region and the key pair"
+                    "the cluster cannot read %s (%s). Check the endpoint, the region and the key pair"
                             .formatted(name, e.getMessage()));
         }
     }

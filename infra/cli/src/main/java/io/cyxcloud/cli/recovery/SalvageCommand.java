@@ -169,7 +169,10 @@ public final class SalvageCommand implements Callable<Integer> {
     private KeyRing keys(Path keyFile) throws IOException {
         if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
             throw new OperatorException(
-                    keyFile + " does not exist: expected the cluster's key file");
+                    keyFile
+                            + (Files.notExists(keyFile)
+                                    ? " does not exist: expected the cluster's key file"
+                                    : ": permission denied; run it as the server's user"));
         }
         return KeySection.open(keyFile, passphrase == null ? Path.of("") : passphrase);
     }

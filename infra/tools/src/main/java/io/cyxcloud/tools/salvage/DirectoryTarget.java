@@ -3,11 +3,12 @@ package io.cyxcloud.tools.salvage;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.FilePrograms;
 import io.cyxcloud.jobs.copy.PinnedFile;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,6 +24,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
     /** Above this, one sync of the file system is cheaper, although it waits for other writers. */
     private static final int FILES_SYNCED_MAX = 1_000;
+
+    private static final String ADVICE = "; restore it with --to s3://";
 
     private final LongAdder storedCount = new LongAdder();
     private final Path given;
@@ -51,23 +54,32 @@ public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
         String key = version.origin().key();
         boolean isMarker = key.endsWith("/") && version.sizeBytes() == 0;
         String name = isMarker ? key.substring(0, key.length() - 1) : key;
-        TransferLocation place =
-                new Local(directory.resolve(version.origin().bucket())).resolve(name);
+        TransferLocation place;
+        try {
+            place = new Local(directory.resolve(version.origin().bucket())).resolve(name);
+        } catch (OperatorException e) {
+            throw new OperatorException("its key is not a valid file name" + ADVICE, e);
+        }
         if (place instanceof Local(Path target)) {
             storedCount.increment();
             Path parent = isMarker ? target : Objects.requireNonNull(target.getParent());
-            try {
-                if (!Files.isDirectory(parent)) {
-                    Files.createDirectories(parent);
-                }
-                if (!isMarker) {
-                    Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
-                    Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
-                }
-            } catch (FileSystemException e) {
-                throw PinnedFile.naming(given.resolve(directory.relativize(target)), e);
+            if (!Files.isDirectory(parent)) {
+                Files.createDirectories(parent);
+            }
+            if (!isMarker) {
+                Files.setLastModifiedTime(file, FileTime.fromMillis(version.timestampMs()));
+                Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
             }
         }
+    }
+
+    @Override
+    public String describe(Exception failure) {
+        String text =
+                failure instanceof FileAlreadyExistsException e
+                        ? e.getFile() + " is another object's file" + ADVICE
+                        : OperatorException.describe(failure);
+        return text.replace(directory.toString(), given.toString());
     }
 
     @Override

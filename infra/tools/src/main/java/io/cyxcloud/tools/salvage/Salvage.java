@@ -196,7 +196,7 @@ public final class Salvage implements AutoCloseable {
             throw e;
         } catch (IOException | RuntimeException e) {
             failed.increment();
-            progress.accept("not restored: " + version + ": " + e.getMessage());
+            progress.accept("not restored: " + version + ": " + target.describe(e));
         } finally {
             delete(file);
         }

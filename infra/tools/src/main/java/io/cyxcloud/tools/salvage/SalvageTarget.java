@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.salvage;
 
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +17,11 @@ public interface SalvageTarget {
      * @param file the content, on the file system of {@link #scratch}; the target may move it
      */
     void store(FoundVersion version, Path file) throws IOException;
+
+    /** Describes the failure to store a version, or to write its file, for the user. */
+    default String describe(Exception failure) {
+        return OperatorException.describe(failure);
+    }
 
     /** Makes all stored versions durable. */
     default void finish() throws IOException {}

@@ -2,6 +2,7 @@ package io.cyxcloud.tools.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 
 import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.events.object.ObjectBody.Inline;
@@ -74,8 +75,8 @@ class DirectoryTargetTest {
     @Test
     void aFailureNamesTheFileAsTheUserDoes() throws IOException {
         store("a", "first");
-        assertThatThrownBy(() -> store("a/b/c", "second"))
-                .hasMessageStartingWith(directory.resolve("restored/photos/a/b/c") + ": ");
+        assertThat(target.describe(catchException(() -> store("a/b", "second"))))
+                .startsWith(directory.resolve("restored/photos/a") + " is another object's file");
     }
 
     @Test

@@ -144,7 +144,7 @@ public final class PinnedFile implements AutoCloseable {
     }
 
     /** Returns a failure that names a path which the user knows, in place of a descriptor's. */
-    public static FileSystemException naming(Path file, FileSystemException failure) {
+    private static FileSystemException naming(Path file, FileSystemException failure) {
         return switch (failure) {
             case AccessDeniedException _ -> new AccessDeniedException(file.toString());
             case NoSuchFileException _ -> new NoSuchFileException(file.toString());
