@@ -2,10 +2,9 @@ package io.cyxcloud.cli.disks;
 
 import io.cyxcloud.admin.cluster.ClusterApi;
 import io.cyxcloud.cli.options.AdminOptions;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.runtime.pki.PemFiles;
 import java.io.IOException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -45,15 +44,14 @@ public final class JoinTokenCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (file != null) {
-            DurableFiles.requireRegularIfPresent(file, LinkOption.NOFOLLOW_LINKS);
+            OutputFiles.prepare(file);
         }
         String token =
                 options.call(ClusterApi.JOIN_TOKEN, new ClusterApi.Invitation(expires)).token();
         if (file == null) {
             spec.commandLine().getOut().println(token);
         } else {
-            DurableFiles.createParents(file);
-            PemFiles.writePrivate(file, token + "\n");
+            OutputFiles.replace(file, token + "\n", DurableFiles.OWNER_ONLY);
         }
         return 0;
     }

@@ -4,8 +4,10 @@ import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.reconcile.BackupLead;
 import io.cyxcloud.backup.reconcile.LogReconciliation;
 import io.cyxcloud.backup.reconcile.LostChanges;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
 import io.cyxcloud.placement.api.query.MetadataTable;
 import io.cyxcloud.placement.client.StateCounts;
@@ -17,6 +19,9 @@ import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.server.roles.LogGuard;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -139,23 +144,27 @@ record Reconciliation(
     /** Saves the lost changes durably, because the rebuild deletes their events. */
     private long saveLostChanges(CyxConfig.Kafka kafka, Path file)
             throws IOException, InterruptedException {
-        DurableFiles.requireRegularIfPresent(file, LinkOption.NOFOLLOW_LINKS);
-        boolean created = DurableFiles.create(file, new byte[0], DurableFiles.OWNER_ONLY);
+        OutputFiles.prepare(file);
+        boolean created = Files.notExists(file);
         long count;
-        try (var lines =
-                new PrintWriter(
-                        Files.newBufferedWriter(
-                                file, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS))) {
+        try (FileChannel channel =
+                PinnedFile.withParent(file, false, parent -> openToAppend(parent.entry(file)))) {
+            var lines = new PrintWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
             count = LostChanges.find(kafka, lines::println, progress);
             if (lines.checkError()) {
                 throw new OperatorException(
                         "cannot write " + file + "; use --report for another file");
             }
+            channel.force(true);
         }
-        DurableFiles.sync(file);
         if (created && count == 0) {
-            Files.delete(file);
+            PinnedFile.delete(file);
         }
         return count;
+    }
+
+    private static FileChannel openToAppend(Path file) throws IOException {
+        var _ = DurableFiles.create(file, new byte[0], DurableFiles.OWNER_ONLY);
+        return FileChannel.open(file, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
     }
 }

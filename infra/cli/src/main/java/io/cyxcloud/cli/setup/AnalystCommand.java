@@ -1,8 +1,10 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.console.schemas.SchemaCatalog;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.machine.log.LogReplicas;
@@ -10,7 +12,6 @@ import io.cyxcloud.runtime.access.ClusterTls;
 import io.cyxcloud.runtime.access.LogPermissions;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.runtime.pki.PemFiles;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -130,8 +131,10 @@ final class AnalystCommand implements Callable<Integer> {
     /** Writes the key and the certificate into one file, which Kafka's Java client requires. */
     private String java(TlsFiles files) throws IOException {
         Path keyStore = files.key().resolveSibling("analyst-" + name + ".pem");
-        PemFiles.writePrivate(
-                keyStore, Files.readString(files.key()) + Files.readString(files.certificate()));
+        OutputFiles.replace(
+                keyStore,
+                Files.readString(files.key()) + Files.readString(files.certificate()),
+                DurableFiles.OWNER_ONLY);
         return """
         ssl.truststore.type=PEM
         ssl.truststore.location=%s

@@ -1,13 +1,13 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.admin.keys.KeyAccess;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.cli.options.ServerOptions;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.tls.Pem;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
-import io.cyxcloud.runtime.pki.PemFiles;
 import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
@@ -85,8 +85,9 @@ final class AuthorityAccess {
             throw new OperatorException(
                     "the name " + subject.name() + " is reserved for a machine; choose another");
         }
-        Path target = DurableFiles.createDirectories(output == null ? Path.of(".") : output);
+        Path target = output == null ? Path.of(".") : output;
         TlsFiles files = CertificateAuthority.files(target.toAbsolutePath().normalize(), subject);
+        OutputFiles.prepare(files.key());
         String own = Files.readString(open().files(subject).authority());
         if (Files.exists(files.authority())
                 && Collections.disjoint(
@@ -102,9 +103,9 @@ final class AuthorityAccess {
                             Files.readString(written.key()),
                             own);
                 });
-        DurableFiles.replace(files.authority(), issued.authority());
-        DurableFiles.replace(files.certificate(), issued.certificate());
-        PemFiles.writePrivate(files.key(), issued.key());
+        OutputFiles.replace(files.authority(), issued.authority());
+        OutputFiles.replace(files.certificate(), issued.certificate());
+        OutputFiles.replace(files.key(), issued.key(), DurableFiles.OWNER_ONLY);
         return files;
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.cli.simulate;
 
-import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
@@ -14,7 +14,6 @@ import io.cyxcloud.simulator.SimulationReport;
 import io.cyxcloud.simulator.checkpoint.CheckpointSimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -180,13 +179,13 @@ public final class SimulateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         if (plot != null) {
-            DurableFiles.requireRegularIfPresent(plot, LinkOption.NOFOLLOW_LINKS);
+            OutputFiles.prepare(plot);
         }
         SimulationReport report = new SimulationReport(run(err));
         err.println("checkpoints: " + runCheckpointModel());
         err.flush();
         if (plot != null) {
-            DurableFiles.replace(plot, report.svg());
+            OutputFiles.replace(plot, report.svg());
         }
         out.print(json ? report.json() + "\n" : report.text());
         out.flush();

@@ -48,7 +48,7 @@ public final class PemFiles {
     }
 
     /** Atomically writes a file that only its owner can read at any point. */
-    public static void writePrivate(Path file, String text) throws IOException {
+    static void writePrivate(Path file, String text) throws IOException {
         DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
     }
 
