@@ -7,6 +7,7 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
+import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.ShardId;
@@ -134,6 +135,7 @@ class DiskLossIT {
             cluster.awaitHealthy(15);
             chunkEvents.await(chunks, "the disk's return", ChunkComplete.class::isInstance);
 
+            long stoppedMs = System.currentTimeMillis();
             DiskId dead = new DiskId("m1-d13");
             var _ = cluster.pull(dead.value());
             readAll(objects);
@@ -155,6 +157,12 @@ class DiskLossIT {
                     .allSatisfy(command ->
                             assertThat(missingSinceMs.get(command.shard()))
                                     .isLessThanOrEqualTo(command.atMs() - GRACE_MS));
+            assertThat(repairs)
+                    .filteredOn(command -> command.atMs() >= stoppedMs + GRACE_MS)
+                    .isNotEmpty()
+                    .flatExtracting(RepairScheduled::targets)
+                    .extracting(ShardTarget::disk)
+                    .doesNotContain(dead);
         }
     }
 
