@@ -167,10 +167,13 @@ final class AwsSettings {
     }
 
     private static URI url(String text) {
-        String problem = "invalid endpoint '" + text + "': expected http://HOST:PORT";
+        String problem =
+                "invalid endpoint '"
+                        + text
+                        + "': expected http://HOST:PORT, without a bucket or path";
         try {
             URI url = new URI(text);
-            if (!text.matches("https?://.+") || url.getHost() == null) {
+            if (!text.matches("https?://[^/?#]+/?") || url.getHost() == null) {
                 throw new OperatorException(problem);
             }
             return url;

@@ -79,16 +79,7 @@ public final class EndpointOptions {
     static S3Endpoint open(S3Connection connection) {
         requireListening(connection.endpoint());
         var _ = connection.credentials().resolveCredentials(); // Fail once, not for each object.
-        S3Endpoint endpoint = new S3Endpoint(connection);
-        try {
-            if (!connection.endpoint().getPath().matches("/*")) {
-                endpoint.requireService();
-            }
-        } catch (OperatorException e) {
-            endpoint.close();
-            throw e;
-        }
-        return endpoint;
+        return new S3Endpoint(connection);
     }
 
     /** Fails fast if the port is closed. Otherwise each object would fail after its retries. */

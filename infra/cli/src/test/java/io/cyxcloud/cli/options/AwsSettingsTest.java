@@ -51,6 +51,16 @@ class AwsSettingsTest {
     }
 
     @Test
+    void anEndpointHasNothingAfterItsAddress() throws IOException {
+        assertThat(settings(null, Map.of("AWS_ENDPOINT_URL", "http://e:1/")).endpoint())
+                .isPresent();
+        for (String url : List.of("http://e/bucket", "http://e//", "http://e?a", "http://e/#a")) {
+            assertThatThrownBy(() -> settings(null, Map.of("AWS_ENDPOINT_URL", url)).endpoint())
+                    .hasMessageContaining("without a bucket or path");
+        }
+    }
+
+    @Test
     void readsProfileAndRejectsUnknownOne() throws IOException {
         S3Connection connection = settings("p", Map.of()).connection(URI.create("http://p"));
         assertThat(connection.region()).isEqualTo("rp");

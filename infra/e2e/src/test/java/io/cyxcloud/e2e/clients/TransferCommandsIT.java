@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.cyxcloud.e2e.operations.AdminSession;
 import io.cyxcloud.e2e.operations.S3Relay;
 import io.cyxcloud.jobs.s3client.http.S3Request;
-import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.s3.tagging.core.Tagging;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
@@ -99,17 +98,14 @@ class TransferCommandsIT {
 
     @Test
     void anEndpointThatCannotBeUsedIsAnError(TestBucketClient objects) throws Exception {
-        RootCredentials root = cluster.root();
         try (TestServer machine = new TestServer(directory)) {
             machine.setEnvironment(
-                    Map.of(
-                            "AWS_ENDPOINT_URL", cluster.endpoint() + "/" + objects.name(),
-                            "AWS_ACCESS_KEY_ID", root.accessKey(),
-                            "AWS_SECRET_ACCESS_KEY", root.secret()));
+                    Map.of("AWS_ENDPOINT_URL", cluster.endpoint() + "/" + objects.name()));
             TestServer.Result created = machine.run("mb", "s3://inner");
-            assertThat(created.errors()).contains("not a list of buckets");
+            assertThat(created.errors()).contains("without a bucket or path");
             assertThat(created.exitCode()).isEqualTo(1);
             assertThat(objects.keys()).isEmpty();
+            machine.setEnvironment(Map.of("AWS_ENDPOINT_URL", cluster.endpoint().toString()));
             assertThat(machine.run("ls", "--direct").errors())
                     .contains("--direct cannot use the endpoint");
         }

@@ -112,28 +112,14 @@ public final class S3Endpoint implements AutoCloseable {
         } while (!token.isEmpty());
     }
 
-    /**
-     * Throws if the endpoint's URL leads to a bucket, in which the other requests would address
-     * objects. Nothing is known if the caller may not list it.
-     */
-    public void requireService() {
-        var _ =
-                request(_ -> {
-                    try {
-                        return BucketPage.parse(client.readXml(S3Request.of("GET", "", "")))
-                                .buckets();
-                    } catch (RejectedRequestException e) {
-                        if (e.isTransient() || e.code().equals("NoSuchBucket")) {
-                            throw e;
-                        }
-                        return List.of();
-                    }
-                });
-    }
-
     /** Creates a bucket in the signing region. */
     public void createBucket(String name) {
-        call(S3Request.of("PUT", name, ""), bucketConfiguration(region));
+        byte[] body = bucketConfiguration(region).getBytes(UTF_8);
+        if (request(_ -> client.call(S3Request.of("PUT", name, ""), body)).has("etag")) {
+            throw new OperatorException(
+                    "the endpoint stored an object named '%s' instead of a bucket. Delete it, and remove the bucket from the endpoint's host name"
+                            .formatted(name));
+        }
     }
 
     static String bucketConfiguration(String region) {

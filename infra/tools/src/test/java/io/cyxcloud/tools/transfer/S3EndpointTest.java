@@ -42,17 +42,17 @@ class S3EndpointTest {
                                 null),
                         Duration.ofSeconds(2),
                         () -> {});
-        Thread responder = Thread.ofVirtual().start(this::respondOnce);
+        Thread responder = Thread.ofVirtual().start(() -> respondOnce(""));
         endpoint.buckets(bucket -> fail("unexpected " + bucket));
         responder.join();
     }
 
-    private void respondOnce() {
+    private void respondOnce(String headers) {
         try (Socket client = server.accept()) {
             var _ = client.getInputStream().read(new byte[10_000]);
             String response =
-                    "HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s"
-                            .formatted(NO_BUCKETS.length(), NO_BUCKETS);
+                    "HTTP/1.1 200 OK\r\n%sContent-Length: %d\r\n\r\n%s"
+                            .formatted(headers, NO_BUCKETS.length(), NO_BUCKETS);
             client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -63,6 +63,13 @@ class S3EndpointTest {
     void stop() throws IOException {
         endpoint.close();
         server.close();
+    }
+
+    @Test
+    void anObjectDoesNotPassForANewBucket() {
+        var _ = Thread.ofVirtual().start(() -> respondOnce("ETag: \"0\"\r\n"));
+        assertThatThrownBy(() -> endpoint.createBucket("inner"))
+                .hasMessageContaining("stored an object named 'inner'");
     }
 
     @Test
