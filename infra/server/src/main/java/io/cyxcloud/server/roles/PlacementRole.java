@@ -34,6 +34,7 @@ import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.runtime.log.RetentionBackstop;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.metrics.CheckpointMeters;
 import io.cyxcloud.server.metrics.PlacementMeters;
 import java.io.IOException;
@@ -129,6 +130,7 @@ final class PlacementRole {
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
+        DirectoryTree.requireUsableName(config.machine().metadataDir());
         DurableFiles.createDirectories(config.machine().metadataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(

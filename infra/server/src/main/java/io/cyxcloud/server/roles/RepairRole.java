@@ -18,6 +18,7 @@ import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.NetSection;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.wiring.InterruptedWrites;
 import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
 import io.cyxcloud.server.metrics.RepairMeters;
@@ -57,6 +58,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
+        DirectoryTree.requireUsableName(config.machine().repairDir());
         DurableFiles.createDirectories(config.machine().repairDir());
         CloseableStack parts = new CloseableStack();
         try {
