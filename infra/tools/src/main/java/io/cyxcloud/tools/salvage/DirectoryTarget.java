@@ -33,19 +33,16 @@ public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
     /** Clients chose the names and the content, so no other user may redirect the files. */
     private final PinnedFile pinned;
 
-    private final Path directory;
-
     /** Claims the directory; see {@link PinnedFile#claimEmptyDirectory}. */
     public DirectoryTarget(Path directory) throws IOException {
         this.given = directory;
         this.pinned = PinnedFile.claimEmptyDirectory(directory);
-        this.directory = pinned.path();
     }
 
     @Override
     public void begin(Collection<String> buckets) throws IOException {
         for (String bucket : buckets) {
-            DurableFiles.createDirectories(directory.resolve(bucket));
+            DurableFiles.createDirectories(pinned.path().resolve(bucket));
         }
     }
 
@@ -56,7 +53,7 @@ public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
         String name = isMarker ? key.substring(0, key.length() - 1) : key;
         TransferLocation place;
         try {
-            place = new Local(directory.resolve(version.origin().bucket())).resolve(name);
+            place = new Local(pinned.path().resolve(version.origin().bucket())).resolve(name);
         } catch (OperatorException e) {
             throw new OperatorException("its key is not a valid file name" + ADVICE, e);
         }
@@ -79,22 +76,22 @@ public final class DirectoryTarget implements SalvageTarget, AutoCloseable {
                 failure instanceof FileAlreadyExistsException e
                         ? e.getFile() + " is another object's file" + ADVICE
                         : OperatorException.describe(failure);
-        return text.replace(directory.toString(), given.toString());
+        return text.replace(pinned.path().toString(), given.toString());
     }
 
     @Override
     public void finish() throws IOException {
         if (storedCount.sum() <= FILES_SYNCED_MAX) {
-            DurableFiles.syncTree(directory);
+            DurableFiles.syncTree(pinned.path());
             return;
         }
         // Java has no syncfs(2).
-        FilePrograms.run("the restored files may be incomplete", directory, "sync", "-f");
+        FilePrograms.run("the restored files may be incomplete", pinned.path(), "sync", "-f");
     }
 
     @Override
     public Path scratch() {
-        return directory;
+        return pinned.path();
     }
 
     @Override
