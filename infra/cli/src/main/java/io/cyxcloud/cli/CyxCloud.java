@@ -56,6 +56,7 @@ import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.events.codec.RulesException;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.config.ConfigException;
 import io.cyxcloud.runtime.config.Spelling;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -63,9 +64,13 @@ import io.cyxcloud.runtime.process.ClassArchive;
 import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -74,6 +79,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExecutionException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -246,6 +252,7 @@ public final class CyxCloud {
             last = last.subcommand();
         }
         requireNoEmptyArgument(last);
+        requireTrustedLinks(last);
         // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
         boolean callable = command instanceof Runnable || command instanceof Callable;
@@ -278,6 +285,28 @@ public final class CyxCloud {
                         command.commandSpec().commandLine(), name(given) + " cannot be empty");
             }
         }
+    }
+
+    /** Another user must not choose where a command reads or writes. */
+    private static void requireTrustedLinks(ParseResult command) {
+        try {
+            for (ArgSpec argument : command.commandSpec().args()) {
+                Object value = argument.getValue();
+                for (Object one : value instanceof List<?> all ? all : Arrays.asList(value)) {
+                    if (one instanceof Path path && hasLink(path)) {
+                        PinnedFile.requireTrustedLinks(path);
+                    }
+                }
+            }
+        } catch (FileSystemException e) {
+            throw new ExecutionException(command.commandSpec().commandLine(), e.getMessage(), e);
+        }
+    }
+
+    /** Spares most commands the time that linking the native calls takes. */
+    private static boolean hasLink(Path path) {
+        return Stream.iterate(path, Objects::nonNull, Path::getParent)
+                .anyMatch(Files::isSymbolicLink);
     }
 
     private static String name(ArgSpec argument) {

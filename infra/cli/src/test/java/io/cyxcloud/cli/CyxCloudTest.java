@@ -3,11 +3,15 @@ package io.cyxcloud.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.cli.help.CommandGroups;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +282,31 @@ class CyxCloudTest {
         assertThat(run("server", "--port=9000", parent + "/d{1...2}", argument)).isEqualTo(1);
         assertThat(err.toString()).contains(message);
         assertThat(parent).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @Tag("faults") // Only root can give a link away.
+    @CsvSource({
+        "simulate --plot=%s/link/plot.svg",
+        "init --dir=%s/link/new",
+        "role gateway --log-file=%s/dangling",
+        "keys escrow --to=%s/link",
+        "keys recover --key-file=keys %s/link/share-1",
+        "log replay --into=%s/link/replay",
+        "migrate start --report=%s/link/report"
+    })
+    void anotherUserCannotRedirectAPath(String command, @TempDir Path parent) throws IOException {
+        Path other = Files.createDirectory(parent.resolve("other"));
+        for (Path link :
+                List.of(
+                        Files.createSymbolicLink(parent.resolve("link"), other),
+                        Files.createSymbolicLink(
+                                parent.resolve("dangling"), other.resolve("new")))) {
+            Files.setAttribute(link, "unix:uid", 65_534, LinkOption.NOFOLLOW_LINKS);
+        }
+        assertThat(run(command.formatted(parent).split(" "))).isEqualTo(1);
+        assertThat(err.toString()).contains("another user controls the link " + parent);
+        assertThat(other).isEmptyDirectory();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.cyxcloud.cli.disks;
 
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.ShardId;
@@ -25,7 +25,6 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +87,7 @@ public final class StoreCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "FILE",
-            description = "With SHARD: also write its bytes to this file.")
+            description = "With SHARD: also write its bytes to this new file.")
     private @Nullable Path file;
 
     @Option(
@@ -191,13 +190,11 @@ public final class StoreCommand implements Callable<Integer> {
     }
 
     private static void write(ByteBuffer bytes, Path file) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = OutputFiles.create(file)) {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
         }
-        DurableFiles.syncParent(file);
     }
 }

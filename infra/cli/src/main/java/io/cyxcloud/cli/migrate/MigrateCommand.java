@@ -218,7 +218,7 @@ public final class MigrateCommand {
                         .formatted(Plural.of(problems, "problem"));
     }
 
-    private MigrationReport report(@Nullable Path file) {
+    private MigrationReport report(@Nullable Path file) throws IOException {
         return new MigrationReport(spec.commandLine().getOut(), spec.commandLine().getErr(), file);
     }
 }

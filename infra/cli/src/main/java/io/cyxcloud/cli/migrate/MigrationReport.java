@@ -3,20 +3,20 @@ package io.cyxcloud.cli.migrate;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.cli.options.AdminJobs;
+import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.MigrationTotals;
 import io.cyxcloud.jobs.migration.core.RunMode;
-import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,18 +38,13 @@ final class MigrationReport implements AutoCloseable {
     private long lastProgressNs = System.nanoTime();
     private boolean hasProblems;
 
-    MigrationReport(PrintWriter out, PrintWriter err, @Nullable Path path) {
+    MigrationReport(PrintWriter out, PrintWriter err, @Nullable Path path) throws IOException {
         this.out = out;
         this.err = err;
-        try {
-            this.file =
-                    path == null
-                            ? Writer.nullWriter()
-                            : Files.newBufferedWriter(path, StandardOpenOption.CREATE_NEW);
-        } catch (IOException e) {
-            throw new OperatorException(
-                    "cannot create " + path + ": choose a new file in a writable directory", e);
-        }
+        this.file =
+                path == null
+                        ? Writer.nullWriter()
+                        : Channels.newWriter(OutputFiles.create(path), StandardCharsets.UTF_8);
     }
 
     void add(MigrationFinding finding) {

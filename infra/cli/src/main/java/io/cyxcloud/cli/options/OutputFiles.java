@@ -2,18 +2,26 @@ package io.cyxcloud.cli.options;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.jobs.copy.PinnedFile;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
 
 /**
  * Writes the files that a command's options name, and creates missing directories. Another user
  * cannot redirect them with a link; see {@link PinnedFile}. Blocking and thread-safe.
  */
 public final class OutputFiles {
+    private static final Set<StandardOpenOption> NEW_FILE =
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+
     private OutputFiles() {}
 
     /** Throws before the work begins if a file cannot be written, or is a link or a device. */
@@ -30,6 +38,28 @@ public final class OutputFiles {
                             }
                             return file;
                         });
+    }
+
+    /** Creates a file that must not exist, durably. The caller must close it. */
+    public static FileChannel create(Path file, FileAttribute<?>... attributes) throws IOException {
+        return PinnedFile.withParent(
+                file,
+                true,
+                parent -> {
+                    FileChannel created;
+                    try {
+                        created = FileChannel.open(parent.entry(file), NEW_FILE, attributes);
+                    } catch (FileAlreadyExistsException e) {
+                        throw new OperatorException(file + " already exists; give a new file", e);
+                    }
+                    try {
+                        DurableFiles.sync(parent.path());
+                    } catch (IOException e) {
+                        created.close();
+                        throw e;
+                    }
+                    return created;
+                });
     }
 
     /** See {@link DurableFiles#replace}. */

@@ -22,11 +22,10 @@ import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The recovery of a running cluster whose log has lost records. Blocking and not thread-safe.
  *
- * @param report the file to which the lost changes are appended; null for the default
+ * @param report a new file for the lost changes; null for the default
  * @param force whether to rebuild although no loss was detected
  * @param acceptsLoss whether to discard records that only the backup has
  */
@@ -103,7 +102,11 @@ record Reconciliation(
         }
 
         Path file =
-                report != null ? report : Path.of("lost-changes-" + state.generation() + ".jsonl");
+                report != null
+                        ? report
+                        : Path.of(
+                                "lost-changes-%tF-%<tH%<tM%<tS.jsonl"
+                                        .formatted(Instant.now().atZone(ZoneOffset.UTC)));
         if (!approval.test(
                 "save the lost changes in %s, and rebuild all metadata from the log.%n  S3 requests fail meanwhile. No command and no shard is deleted."
                         .formatted(file))) {
@@ -144,11 +147,8 @@ record Reconciliation(
     /** Saves the lost changes durably, because the rebuild deletes their events. */
     private long saveLostChanges(CyxConfig.Kafka kafka, Path file)
             throws IOException, InterruptedException {
-        OutputFiles.prepare(file);
-        boolean created = Files.notExists(file);
         long count;
-        try (FileChannel channel =
-                PinnedFile.withParent(file, false, parent -> openToAppend(parent.entry(file)))) {
+        try (FileChannel channel = OutputFiles.create(file, DurableFiles.OWNER_ONLY)) {
             var lines = new PrintWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
             count = LostChanges.find(kafka, lines::println, progress);
             if (lines.checkError()) {
@@ -157,14 +157,9 @@ record Reconciliation(
             }
             channel.force(true);
         }
-        if (created && count == 0) {
+        if (count == 0) {
             PinnedFile.delete(file);
         }
         return count;
-    }
-
-    private static FileChannel openToAppend(Path file) throws IOException {
-        var _ = DurableFiles.create(file, new byte[0], DurableFiles.OWNER_ONLY);
-        return FileChannel.open(file, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
     }
 }

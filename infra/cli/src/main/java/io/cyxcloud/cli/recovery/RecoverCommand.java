@@ -133,8 +133,8 @@ public final class RecoverCommand implements Callable<Integer> {
             names = "--report",
             paramLabel = "FILE",
             description =
-                    "Append a running cluster's lost changes to this file. Default:"
-                            + " lost-changes-GENERATION.jsonl in the current directory.")
+                    "Write a running cluster's lost changes to this new file. Default:"
+                            + " lost-changes-TIME.jsonl in the current directory.")
     private @Nullable Path report;
 
     @Option(

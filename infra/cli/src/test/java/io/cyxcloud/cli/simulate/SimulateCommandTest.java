@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -46,17 +44,6 @@ class SimulateCommandTest {
         assertThat(run("simulate", "--plot=" + plot)).isEqualTo(1);
         assertThat(err.toString()).contains("it is not a regular file");
         assertThat(other).hasContent("kept");
-    }
-
-    @Test
-    @Tag("faults") // Only root can give a link away.
-    void anotherUserCannotRedirectThePlot(@TempDir Path directory) throws IOException {
-        Path other = Files.createDirectory(directory.resolve("other"));
-        Path link = Files.createSymbolicLink(directory.resolve("link"), other);
-        Files.setAttribute(link, "unix:uid", 65_534, LinkOption.NOFOLLOW_LINKS);
-        assertThat(run("simulate", "--plot=" + link.resolve("plot.svg"))).isEqualTo(1);
-        assertThat(err.toString()).contains("another user controls the link " + link);
-        assertThat(other).isEmptyDirectory();
     }
 
     @Test

@@ -38,6 +38,7 @@ import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SeparateRoles;
 import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
+import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,6 +138,10 @@ class LostTailIT {
         CyxConfig config = cluster.configuration(PeerRole.OPERATOR).load();
         try (ProcessContext process = ProcessContext.connect(config, false, _ -> {})) {
             Metadata paused = process.metadata(config).pinned();
+            Files.writeString(report, "planted");
+            assertThat(run(1, "recover", "--yes", "--report", report.toString()))
+                    .contains("already exists");
+            assertThat(report).hasContent("planted");
             reconcile();
             BucketId bucket = paused.bucket(BUCKET).orElseThrow().bucket();
             CommandId id = new CommandId(UUID.randomUUID());
@@ -394,7 +399,8 @@ class LostTailIT {
                         "metadata.unplacedRetention=40s");
     }
 
-    private String reconcile(String... options) {
+    private String reconcile(String... options) throws IOException {
+        Files.deleteIfExists(report);
         String output =
                 run(
                         0,

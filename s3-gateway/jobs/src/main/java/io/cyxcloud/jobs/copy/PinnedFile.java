@@ -46,6 +46,18 @@ public final class PinnedFile implements AutoCloseable {
         int linksInProc;
     }
 
+    private static final class UntrustedLinkException extends FileSystemException {
+        private static final long serialVersionUID = 1L;
+
+        UntrustedLinkException(Path text) {
+            super(
+                    null,
+                    null,
+                    "another user controls the link %s, and it may lead to files that are not theirs. If you trust it, give the target by its own name"
+                            .formatted(text));
+        }
+    }
+
     private PinnedFile(int directory, String name, int flags, int mode) throws IOException {
         descriptor = DescriptorCalls.open(directory, name, flags, mode);
     }
@@ -71,6 +83,17 @@ public final class PinnedFile implements AutoCloseable {
     public static <T> T withParent(Path file, boolean creates, Action<T> action)
             throws IOException {
         return run(file, file.resolveSibling("."), creates, action);
+    }
+
+    /** Throws if a path, which need not exist, now has a link that would not be followed. */
+    public static void requireTrustedLinks(Path file) throws FileSystemException {
+        try {
+            walk(DescriptorCalls.AT_FDCWD, bytes(file), false, new Trail()).close();
+        } catch (UntrustedLinkException e) {
+            throw naming(file, e);
+        } catch (IOException _) {
+            // The code that uses the path knows what other failures mean.
+        }
     }
 
     /** Deletes a file, a link or an empty directory, if it exists. */
@@ -196,7 +219,13 @@ public final class PinnedFile implements AutoCloseable {
                 return new PinnedFile(descriptor, name, DescriptorCalls.O_PATH, 0);
             }
             int before = trail.linksInProc;
-            PinnedFile target = walk(descriptor, text.get(), false, trail);
+            PinnedFile target;
+            try {
+                target = walk(descriptor, text.get(), false, trail);
+            } catch (IOException e) {
+                requireTrusted(entry, 0); // The caller may go on to create the target.
+                throw e;
+            }
             try {
                 // Through /proc, another user's directory can have mounts of that user's choice.
                 requireTrusted(entry, trail.linksInProc == before ? target.owner() : 0);
@@ -211,11 +240,7 @@ public final class PinnedFile implements AutoCloseable {
     private void requireTrusted(PinnedFile link, Object alsoTrusted) throws IOException {
         List<Object> trusted = List.of(0, DescriptorCalls.EFFECTIVE_USER, alsoTrusted);
         if (!trusted.contains(link.owner()) || !trusted.contains(owner())) {
-            throw new FileSystemException(
-                    null,
-                    null,
-                    "another user controls the link %s, and it may lead to files that are not theirs. If you trust it, give the target by its own name"
-                            .formatted(Files.readSymbolicLink(link.path())));
+            throw new UntrustedLinkException(Files.readSymbolicLink(link.path()));
         }
     }
 
