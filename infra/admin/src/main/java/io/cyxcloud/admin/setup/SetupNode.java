@@ -67,7 +67,8 @@ record SetupNode(Source source, JsonPointer pointer, JsonNode value) {
                                                     : e.getLocation().getLineNr(),
                                             e.getOriginalMessage()));
         } catch (IOException e) {
-            throw new OperatorException("cannot read %s: %s".formatted(file, e), e);
+            throw new OperatorException(
+                    "cannot read %s: %s".formatted(file, OperatorException.describe(e)), e);
         }
     }
 

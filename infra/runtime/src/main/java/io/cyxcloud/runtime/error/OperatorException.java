@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.error;
 
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
@@ -24,6 +25,7 @@ public class OperatorException extends RuntimeException {
         return switch (failure) {
             case AccessDeniedException e -> e.getFile() + ": permission denied";
             case NoSuchFileException e -> e.getFile() + " does not exist";
+            case FileAlreadyExistsException e -> e.getFile() + " already exists";
             case FileSystemException e when e.getReason() == null -> e.toString();
             default -> String.valueOf(failure.getMessage());
         };

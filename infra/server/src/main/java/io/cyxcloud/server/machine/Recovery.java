@@ -73,7 +73,7 @@ public final class Recovery {
         List<String> missing = missingReplicas(roster);
         if (!missing.isEmpty()) {
             throw refuse(
-                    "the log has replicas on disks that are not listed, and they may have later writes than the backup. Mount them and start the server instead. If they are gone for good, add '--lost %s'"
+                    "the log has replicas on disks that are not listed, and they may have later writes than the backup. Mount them, and start the server or list them too. If they are gone for good, add '--lost %s'"
                             .formatted(String.join(",", missing)));
         }
         return roster;

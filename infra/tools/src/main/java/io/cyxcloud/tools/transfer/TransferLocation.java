@@ -52,6 +52,10 @@ public sealed interface TransferLocation {
     }
 
     static TransferLocation parse(String text) {
+        if (text.equals("-")) {
+            throw new OperatorException(
+                    "'-' is not standard input or output here. Print an object with 'cyxcloud cat', or name a file with ./-");
+        }
         return text.startsWith(S3_SCHEME) ? remote(text) : new Local(Path.of(text));
     }
 

@@ -20,6 +20,11 @@ class TransferLocationTest {
     }
 
     @Test
+    void aDashIsNotAFileName() {
+        assertThatThrownBy(() -> TransferLocation.parse("-")).hasMessageContaining("cyxcloud cat");
+    }
+
+    @Test
     void joinsPrefixAndNameWithSlash() {
         assertThat(new Remote("b", "").resolve("c")).isEqualTo(new Remote("b", "c"));
         assertThat(new Remote("b", "a").resolve("c")).isEqualTo(new Remote("b", "a/c"));
