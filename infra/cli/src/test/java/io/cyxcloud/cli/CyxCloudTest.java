@@ -292,6 +292,8 @@ class CyxCloudTest {
         "role gateway --log-file=%s/dangling",
         "keys escrow --to=%s/link",
         "keys recover --key-file=keys %s/link/share-1",
+        "user create bob --access-key=BOB --secret-file=%s/link/secret",
+        "server --init=%s/link/setup.yaml",
         "log replay --into=%s/link/replay",
         "migrate start --report=%s/link/report"
     })

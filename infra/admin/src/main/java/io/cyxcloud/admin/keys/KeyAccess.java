@@ -7,6 +7,7 @@ import io.cyxcloud.machine.peer.PeerAdmin;
 import io.cyxcloud.machine.peer.SharedFiles;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public record KeyAccess(Path file, Optional<RunDirectory> server) {
      */
     public <T> T change(boolean everywhere, Change<T> change) throws IOException {
         if (server.isEmpty()) {
-            requireOriginal(file, "--key-file and ingest.keyFile");
+            requireChangeable(file, "--key-file and ingest.keyFile");
             return change.apply(file);
         }
         return PeerAdmin.of(server.get())
@@ -89,12 +90,16 @@ public record KeyAccess(Path file, Optional<RunDirectory> server) {
         return server.isPresent() ? "the cluster's key file" : file.toString();
     }
 
-    /** Rejects a change to one of a server's copies, which the server would undo. */
-    public static void requireOriginal(Path file, String option) {
+    /**
+     * Rejects a change to one of a server's copies, which the server would undo, and root's change
+     * to another user's file.
+     */
+    public static void requireChangeable(Path file, String option) {
         if (SharedFiles.isCopy(file)) {
             throw new OperatorException(
                     "%s is a server's copy, and a change to it would be lost. Omit %s while the server runs"
                             .formatted(file, option));
         }
+        FileOwners.requireNoTakeover(file);
     }
 }

@@ -151,7 +151,7 @@ public final class DisasterDrill {
             CyxConfig config = machine.operatorConfig().load();
             List<BackupStore> backups =
                     fromExport
-                            ? List.of(ArchiveLocation.open(export, config), disks)
+                            ? List.of(ArchiveLocation.open(export, config, false), disks)
                             : List.of(disks);
             // The export is older than the disks' backup.
             var recovery =
@@ -209,7 +209,7 @@ public final class DisasterDrill {
                         new ExportSession(
                                 kafka,
                                 nodes,
-                                ArchiveLocation.open(export, config),
+                                ArchiveLocation.open(export, config, true),
                                 _ -> {},
                                 progress)) {
             StepManifest exported = session.run(false).orElseThrow();

@@ -75,7 +75,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.awaitCluster("log");
-        BackupStore target = ArchiveLocation.open(location, config);
+        BackupStore target = ArchiveLocation.open(location, config, true);
         try (DiskBackup cluster = DiskBackup.ofCluster(config);
                 var _ = follow ? Readers.join(BrokerLink.access(config.kafka()), "export") : null) {
             do {

@@ -120,7 +120,7 @@ public final class ServerCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "Apply this file, as 'cyxcloud apply' does, before the server is ready. Default: CYXCLOUD_MACHINE_INIT.")
-    private @Nullable String init;
+    private @Nullable Path init;
 
     @Option(
             names = "--resume",
@@ -263,7 +263,7 @@ public final class ServerCommand implements Callable<Integer> {
             loader.set("machine.peers", String.join(",", peers), "--peer");
         }
         if (init != null) {
-            loader.set("machine.init", init, "--init");
+            loader.set("machine.init", init.toString(), "--init");
         }
         if (!buckets.isEmpty()) {
             loader.set("machine.buckets", String.join(",", buckets), "--bucket");

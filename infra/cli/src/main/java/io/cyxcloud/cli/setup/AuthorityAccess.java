@@ -63,7 +63,7 @@ final class AuthorityAccess {
 
     <T> T change(Change<T> change) throws IOException {
         if (server.isEmpty()) {
-            KeyAccess.requireOriginal(directory.resolve("ca.key"), "--dir");
+            KeyAccess.requireChangeable(directory.resolve("ca.key"), "--dir");
             return change.apply(open());
         }
         return ServerOptions.admin(server)

@@ -7,6 +7,7 @@ import io.cyxcloud.runtime.json.EventJson;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
 import io.cyxcloud.runtime.pki.RootCredentials;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -115,6 +116,7 @@ public final class InitCommand implements Callable<Integer> {
         SecretsDirectory secrets = new SecretsDirectory(dir);
         Path pki = secrets.pki();
         Path keys = secrets.keyFile();
+        FileOwners.requireNoTakeover(pki);
         secrets.requireCompleteIfInUse();
         CertificateAuthority authority;
         try {

@@ -56,7 +56,7 @@ final class RotateCommand implements Callable<Integer> {
         if (access.server().isPresent() || isEndpoint) {
             rotateCluster(access);
         } else {
-            KeyAccess.requireOriginal(access.directory().resolve("ca.key"), "--dir");
+            KeyAccess.requireChangeable(access.directory().resolve("ca.key"), "--dir");
             var _ = access.open();
             RotationPhase phase = requirePhase("every process");
             report(phase, new AuthorityRotation(access.directory(), Clock.systemUTC()).run(phase));

@@ -26,7 +26,7 @@ final class KeyPairOptions {
             names = "--secret-file",
             paramLabel = "FILE",
             description = "File that contains the secret, or - for standard input.")
-    private @Nullable String secretFile;
+    private @Nullable Path secretFile;
 
     UserApi.NewKey request(String user) {
         if ((accessKey == null) != (secretFile == null)) {
@@ -36,8 +36,9 @@ final class KeyPairOptions {
                 user, accessKey, secretFile == null ? null : read(secretFile), null, null, null);
     }
 
-    private static String read(String file) {
-        try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+    private static String read(Path file) {
+        try (InputStream in =
+                file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
             byte[] content = in.readNBytes(FILE_BYTES_MAX + 1);
             if (content.length > FILE_BYTES_MAX) {
                 throw new OperatorException(

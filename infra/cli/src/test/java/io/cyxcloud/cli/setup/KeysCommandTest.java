@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -58,6 +60,28 @@ class KeysCommandTest {
         assertThat(errors.toString()).contains("either --new or --remove");
         assertThat(run(unlock)).as(errors.toString()).isZero();
         FileKeyProvider.open(file).unwrap(wrapped).close();
+    }
+
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void rootDoesNotTakeOverAnotherUsersSecrets() throws IOException {
+        assertThat(run("init", "--dir=" + directory)).isZero();
+        try (var entries = Files.walk(directory)) {
+            for (Path entry : entries.toList()) {
+                Files.setAttribute(entry, "unix:uid", 65_534);
+            }
+        }
+        for (String command :
+                List.of(
+                        "init --dir=%s gateway:g",
+                        "keys rotate --key-file=%s/keys/master.key",
+                        "pki issue --dir=%s/pki --role=gateway --name=g")) {
+            errors.getBuffer().setLength(0);
+            assertThat(run(command.formatted(directory).split(" ")))
+                    .as(errors::toString)
+                    .isEqualTo(1);
+            assertThat(errors.toString()).contains("Run the command as that user");
+        }
     }
 
     /** Deletes the key file and recovers it from three shares. */

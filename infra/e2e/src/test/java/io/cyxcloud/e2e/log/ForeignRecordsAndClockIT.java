@@ -148,7 +148,8 @@ class ForeignRecordsAndClockIT {
         try (TestBroker other =
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
             BackupStore files =
-                    ArchiveLocation.open(export, cluster.configuration(PeerRole.OPERATOR).load());
+                    ArchiveLocation.open(
+                            export, cluster.configuration(PeerRole.OPERATOR).load(), true);
             RestorePlan plan = RestorePlanner.choose(files, null, _ -> {});
             new LogRestore(other.kafka(), _ -> {}).run(plan, plan::readRecords, List.of(files));
             KafkaAccess imported = other.access();

@@ -228,7 +228,8 @@ class LogExportIT {
         BackupStore followed =
                 ArchiveLocation.open(
                         directory.resolve("followed").toString(),
-                        cluster.configuration(PeerRole.OPERATOR).load());
+                        cluster.configuration(PeerRole.OPERATOR).load(),
+                        false);
         assertThat(RestorePlanner.choose(followed, null, _ -> {}).steps()).hasSizeGreaterThan(1);
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.machine.disk;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -35,11 +36,12 @@ final class DiskLock implements AutoCloseable {
     /**
      * Creates the directory if necessary and locks it.
      *
-     * @throws OperatorException if it is in use
+     * @throws OperatorException if it is in use, or if root would take over another user's disk
      */
     static DiskLock acquire(Path directory) throws IOException {
         DurableFiles.createDirectories(directory);
         Path file = directory.resolve(FILE_NAME);
+        FileOwners.requireNoTakeover(directory.resolve(DiskLabel.FILE_NAME));
         if (!Files.exists(file)) {
             try {
                 Files.createFile(file);

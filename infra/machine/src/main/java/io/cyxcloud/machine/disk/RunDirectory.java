@@ -2,11 +2,11 @@ package io.cyxcloud.machine.disk;
 
 import static io.cyxcloud.events.file.GuardedFiles.isControlledBy;
 
-import com.sun.security.auth.module.UnixSystem;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.GuardedFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.SecretsDirectory;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -44,7 +44,6 @@ public record RunDirectory(Path root) {
 
     private static final int PATH_BYTES_MAX = 4_096;
     private static final long AGE_MS_MAX = 60_000;
-    private static final long ROOT_USER = 0;
 
     /**
      * Creates or opens a machine's run directory.
@@ -55,7 +54,7 @@ public record RunDirectory(Path root) {
             throws IOException {
         var run = new RunDirectory(bases(environment).getFirst().resolve(machineId.toString()));
         run.claim();
-        GuardedFiles.guard(run.base(), userId());
+        GuardedFiles.guard(run.base(), FileOwners.self());
         return run;
     }
 
@@ -64,7 +63,7 @@ public record RunDirectory(Path root) {
      * #create} does so for a server.
      */
     public void guard() {
-        GuardedFiles.guard(base(), ownerOf(base()));
+        GuardedFiles.guard(base(), FileOwners.of(base()));
     }
 
     private Path base() {
@@ -128,12 +127,12 @@ public record RunDirectory(Path root) {
      */
     public static Optional<RunDirectory> ofDisk(Path disk) {
         Path shared = disk.resolve(Disk.SHARED);
-        long owner = ownerOf(shared);
+        long owner = FileOwners.of(shared);
         boolean isTrusted =
-                owner == userId()
-                        || (userId() == ROOT_USER
-                                && (ownerOf(disk) == owner
-                                        || isControlledBy(ROOT_USER, disk.resolve("."))));
+                owner == FileOwners.self()
+                        || (FileOwners.self() == FileOwners.ROOT
+                                && (FileOwners.of(disk) == owner
+                                        || isControlledBy(FileOwners.ROOT, disk.resolve("."))));
         if (!isTrusted || !isControlledBy(owner, shared)) {
             return Optional.empty();
         }
@@ -143,7 +142,7 @@ public record RunDirectory(Path root) {
             Stream<Path> inNamespaces =
                     ProcessHandle.allProcesses()
                             .map(process -> Path.of("/proc/" + process.pid()))
-                            .filter(process -> ownerOf(process) == owner)
+                            .filter(process -> FileOwners.of(process) == owner)
                             .map(process -> Path.of(process + "/root", path));
             return Stream.concat(Stream.of(Path.of(path)), inNamespaces)
                     .filter(root ->
@@ -255,9 +254,11 @@ public record RunDirectory(Path root) {
             bases.add(Path.of(session, "cyxcloud"));
         }
         // At a logout, systemd deletes a user's files in /dev/shm. Anyone could then take the path.
-        boolean isSwept = userId() != ROOT_USER && Files.exists(Path.of("/run/systemd/system"));
+        boolean isSwept =
+                FileOwners.self() != FileOwners.ROOT
+                        && Files.exists(Path.of("/run/systemd/system"));
         (isSwept ? temporaryDirectories().reversed() : temporaryDirectories())
-                .forEach(parent -> bases.add(parent.resolve("cyxcloud-" + userId())));
+                .forEach(parent -> bases.add(parent.resolve("cyxcloud-" + FileOwners.self())));
         return bases;
     }
 
@@ -276,21 +277,6 @@ public record RunDirectory(Path root) {
     }
 
     private static boolean isOwn(Path directory) {
-        return isControlledBy(userId(), directory);
-    }
-
-    /** Returns the user id of a file's owner, or -1 if it is unknown. */
-    private static long ownerOf(Path file) {
-        try {
-            return Integer.toUnsignedLong((Integer) Files.getAttribute(file, "unix:uid"));
-        } catch (IOException e) {
-            return -1;
-        }
-    }
-
-    private static long userId() {
-        // UnixSystem reports 0 for a user without a passwd entry, as in many containers.
-        long user = ownerOf(Path.of("/proc/self"));
-        return user < 0 ? new UnixSystem().getUid() : user;
+        return isControlledBy(FileOwners.self(), directory);
     }
 }

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,18 @@ class DiskSetTest {
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining(message);
         assertThat(tree()).isEqualTo(before);
+    }
+
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void rootDoesNotTakeOverAnotherUsersDisk() throws IOException {
+        Files.setAttribute(Files.createDirectory(root.resolve("a")), "unix:uid", 65_534);
+        var _ = start("a", "b"); // An empty directory may belong to anyone.
+        closeAll();
+        Files.setAttribute(root.resolve("b").resolve(DiskLabel.FILE_NAME), "unix:uid", 65_534);
+        assertThatThrownBy(() -> open("a", "b"))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("Run the command as that user");
     }
 
     @Test

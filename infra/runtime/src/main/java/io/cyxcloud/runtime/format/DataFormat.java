@@ -2,6 +2,7 @@ package io.cyxcloud.runtime.format;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -91,10 +92,12 @@ public enum DataFormat {
     /**
      * Checks a directory of shards or of the log. Creates and marks it if it has no data yet.
      *
-     * @throws OperatorException if its format is unknown; the directory is then unchanged
+     * @throws OperatorException if its format is unknown, or root would take it over; the directory
+     *     is then unchanged
      */
     public void require(Path directory) throws IOException {
         DurableFiles.createDirectories(directory);
+        FileOwners.requireNoTakeover(directory.resolve(dataEntry));
         if (checkMarkers(directory)) {
             return;
         }

@@ -3,14 +3,18 @@ package io.cyxcloud.tools.archive;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
+import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import java.net.URI;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -30,16 +34,28 @@ public final class ArchiveLocation {
      * first use. For a bucket, the standard AWS environment variables supply the endpoint, region
      * and credentials.
      *
-     * @throws OperatorException if a bucket is given and there are no credentials
+     * @param writes whether the caller will change it
+     * @throws OperatorException if a bucket has no credentials, or another user is in the way
      */
-    public static BackupStore open(String location, CyxConfig config) {
-        return new EncryptedBackupStore(
-                stored(location), KeySection.openOnFirstUse(config.ingest()));
+    public static BackupStore open(String location, CyxConfig config, boolean writes) {
+        try {
+            return new EncryptedBackupStore(
+                    stored(location, writes), KeySection.openOnFirstUse(config.ingest()));
+        } catch (FileSystemException e) {
+            throw new OperatorException(OperatorException.describe(e), e);
+        }
     }
 
-    private static BackupStore stored(String location) {
+    private static BackupStore stored(String location, boolean writes) throws FileSystemException {
         return switch (TransferLocation.parse(location)) {
-            case Local(Path directory) -> new DirectoryBackupStore(directory);
+            case Local(Path directory) -> {
+                Path logs = directory.resolve(LogBackup.LOGS);
+                PinnedFile.requireTrustedLinks(logs);
+                if (writes) {
+                    FileOwners.requireNoTakeover(logs);
+                }
+                yield new DirectoryBackupStore(directory);
+            }
             case Remote prefix ->
                     new BucketBackupStore(bucket(prefix.bucket()), prefix.asDirectory().key());
         };

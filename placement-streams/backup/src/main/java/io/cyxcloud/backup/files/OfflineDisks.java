@@ -20,6 +20,7 @@ import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
@@ -159,6 +160,9 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     private void add(Path directory, boolean isReadOnly, Consumer<String> progress) {
+        if (!isReadOnly) {
+            FileOwners.requireNoTakeover(directory.resolve("segments"));
+        }
         try {
             DiskId id = new DiskId("disk-" + disks.size());
             disks.put(

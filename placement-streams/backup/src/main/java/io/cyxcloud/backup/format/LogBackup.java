@@ -52,7 +52,10 @@ public final class LogBackup {
     public static final AvroCodec<LoggedRecord> RECORDS = AvroCodec.forEvents(LoggedRecord.class);
 
     private static final Logger LOG = LoggerFactory.getLogger(LogBackup.class);
-    private static final String LOGS = "logs/";
+
+    /** The directory of a store that has all files. */
+    public static final String LOGS = "logs/";
+
     private static final String CHECKPOINTS = "checkpoints/";
     private static final String JSON = "json.gz";
     private static final String PART = "part";
