@@ -170,7 +170,9 @@ public final class StoreCommand implements Callable<Integer> {
         out.println("BLAKE3   " + dump.blake3());
         out.println("verdict  " + dump.verdict());
         boolean intact = dump.verdict().equals("intact");
-        if (intact && file != null) {
+        if (!intact && file != null) {
+            Terminal.note(spec, file + " was not written");
+        } else if (file != null) {
             write(store.payload(shard), file);
         }
         return intact ? 0 : 1;

@@ -6,6 +6,7 @@ import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.OutputFiles;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.value.Plural;
+import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
 import io.cyxcloud.jobs.migration.core.MigrationProgress;
 import io.cyxcloud.jobs.migration.core.MigrationTotals;
@@ -37,10 +38,12 @@ final class MigrationReport implements AutoCloseable {
     private final Set<MigrationFinding> notes = new HashSet<>();
     private long lastProgressNs = System.nanoTime();
     private boolean hasProblems;
+    private @Nullable Path emptyFile;
 
     MigrationReport(PrintWriter out, PrintWriter err, @Nullable Path path) throws IOException {
         this.out = out;
         this.err = err;
+        this.emptyFile = path;
         this.file =
                 path == null
                         ? Writer.nullWriter()
@@ -107,6 +110,7 @@ final class MigrationReport implements AutoCloseable {
     }
 
     private void write(Record line) {
+        emptyFile = null;
         try {
             file.write(Documents.toJson(line) + "\n");
         } catch (IOException e) {
@@ -117,5 +121,8 @@ final class MigrationReport implements AutoCloseable {
     @Override
     public void close() throws IOException {
         file.close();
+        if (emptyFile != null) {
+            PinnedFile.delete(emptyFile);
+        }
     }
 }
