@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,7 @@ class SalvageIT {
         Map<String, byte[]> forked = putAndFork();
         var samples = attributed.create(ATTRIBUTED);
         copyDisksWithBackup();
+        Map<Path, Long> untouched = modificationTimes();
         attributed.delete(ATTRIBUTED);
         Path customerKey =
                 Files.writeString(secrets.resolve("key"), AttributedObjects.CUSTOMER_KEY);
@@ -155,6 +157,14 @@ class SalvageIT {
         for (String bucket : List.of(FORK, FORK + "-source")) {
             forked.forEach(
                     (key, body) -> assertThat(files.resolve(bucket, key)).hasBinaryContent(body));
+        }
+        assertThat(modificationTimes()).isEqualTo(untouched);
+    }
+
+    private Map<Path, Long> modificationTimes() throws IOException {
+        try (var entries = Files.walk(copy)) {
+            return entries.collect(
+                    Collectors.toMap(path -> path, path -> path.toFile().lastModified()));
         }
     }
 

@@ -90,7 +90,7 @@ public final class Salvage implements AutoCloseable {
             List<ClientKey> customerKeys,
             Consumer<String> progress)
             throws IOException {
-        this.disks = OfflineDisks.openFound(directories, false, progress);
+        this.disks = OfflineDisks.openFound(directories, true, progress);
         this.backup = DiskFiles.ofDisks(disks, keys);
         this.customerKeys = List.copyOf(customerKeys);
         this.progress = progress;

@@ -21,6 +21,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.process.FileOwners;
+import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
@@ -71,6 +72,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                     Long.MAX_VALUE, new DiskMaintenanceConfig(100, 1, NEVER, 1, NEVER, NEVER));
 
     private final SortedMap<DiskId, ShardEngine> disks = new TreeMap<>();
+    private final Scratch scratch = new Scratch();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
     /** Opens the disks, and undoes the effects of a crash on them. */
@@ -168,7 +170,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             disks.put(
                     id,
                     isReadOnly
-                            ? ShardEngine.openReadOnly(directory, NO_MAINTENANCE)
+                            ? ShardEngine.openReadOnly(
+                                    directory, NO_MAINTENANCE, scratch.directory())
                             : ShardEngine.open(directory, NO_MAINTENANCE));
         } catch (StorageDirectoryException e) {
             progress.accept("skipped: " + e.getMessage());
@@ -317,7 +320,9 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     @Override
     public void close() {
         readers.close();
-        disks.values().forEach(ShardEngine::close);
+        try (scratch) {
+            disks.values().forEach(ShardEngine::close);
+        }
     }
 
     /** Locates chunks from the disks' indexes. */

@@ -84,7 +84,7 @@ public final class OfflineDiskInspector implements AutoCloseable {
         if (!Files.isDirectory(directory.resolve("segments"))) {
             throw new StorageDirectoryException("directory " + directory + " holds no segments");
         }
-        this.lock = DirectoryLock.acquire(directory);
+        this.lock = DirectoryLock.acquireToRead(directory);
         try {
             this.files = new DiskSegmentFiles(directory.resolve("segments"), false);
             this.index = RocksIndex.openReadOnly(directory.resolve("index"));

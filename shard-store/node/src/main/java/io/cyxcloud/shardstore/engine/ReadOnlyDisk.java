@@ -41,17 +41,21 @@ final class ReadOnlyDisk implements SegmentFiles {
     private final SegmentFiles segments;
     private final Path copy;
 
-    ReadOnlyDisk(SegmentFiles segments, Path index) throws IOException {
+    ReadOnlyDisk(SegmentFiles segments, Path index, Path scratch) throws IOException {
         this.segments = segments;
-        this.copy = Files.createTempDirectory("cyxcloud-index");
+        this.copy = Files.createTempDirectory(scratch, "index");
         for (String name : names(index)) {
             // RocksDB never modifies a table file.
             if (name.endsWith(".sst")) {
                 Files.createSymbolicLink(copy.resolve(name), index.resolve(name).toAbsolutePath());
             } else {
-                var _ =
-                        DurableFiles.create(
-                                copy.resolve(name), Files.readAllBytes(index.resolve(name)));
+                byte[] content;
+                try {
+                    content = Files.readAllBytes(index.resolve(name));
+                } catch (IOException _) {
+                    continue; // The engine rebuilds an incomplete index from the segments.
+                }
+                var _ = DurableFiles.create(copy.resolve(name), content);
             }
         }
     }

@@ -127,23 +127,23 @@ public final class ShardEngine implements AutoCloseable {
             EngineListener listener,
             InstantSource clock,
             RequestPriority priority) {
-        return open(directory, config, listener, clock, priority, false);
+        return open(directory, config, listener, clock, priority, null);
     }
 
     /**
-     * Opens a directory without changing it. The index is recovered in a temporary directory, and
-     * all writes are discarded, so the caller must only read and must disable compaction.
+     * Opens a directory without changing it. The index is recovered below {@code scratch}, and all
+     * writes are discarded, so the caller must only read and must disable compaction.
      *
      * @throws StorageDirectoryException if the directory is in use or unreadable
      */
-    public static ShardEngine openReadOnly(Path directory, EngineConfig config) {
+    public static ShardEngine openReadOnly(Path directory, EngineConfig config, Path scratch) {
         return open(
                 directory,
                 config,
                 EngineListener.none(),
                 InstantSource.system(),
                 new RequestPriority(),
-                true);
+                scratch);
     }
 
     private static ShardEngine open(
@@ -152,14 +152,18 @@ public final class ShardEngine implements AutoCloseable {
             EngineListener listener,
             InstantSource clock,
             RequestPriority priority,
-            boolean isReadOnly) {
-        DirectoryLock lock = DirectoryLock.acquire(directory);
+            @Nullable Path scratch) {
+        boolean isReadOnly = scratch != null;
+        DirectoryLock lock =
+                isReadOnly
+                        ? DirectoryLock.acquireToRead(directory)
+                        : DirectoryLock.acquire(directory);
         try {
             SegmentFiles files =
                     new DiskSegmentFiles(
                             directory.resolve("segments"), config.directWrites() && !isReadOnly);
-            if (isReadOnly) {
-                ReadOnlyDisk disk = new ReadOnlyDisk(files, directory.resolve("index"));
+            if (scratch != null) {
+                ReadOnlyDisk disk = new ReadOnlyDisk(files, directory.resolve("index"), scratch);
                 return new ShardEngine(
                         "read-only",
                         disk,

@@ -1,9 +1,12 @@
 package io.cyxcloud.shardstore.engine.log;
 
 import io.cyxcloud.events.file.DurableFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -14,10 +17,10 @@ import java.nio.file.StandardOpenOption;
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE_NAME = "lock";
 
-    private final FileChannel channel;
+    private final Closeable file;
 
-    private DirectoryLock(FileChannel channel) {
-        this.channel = channel;
+    private DirectoryLock(Closeable file) {
+        this.file = file;
     }
 
     /**
@@ -27,26 +30,39 @@ public final class DirectoryLock implements AutoCloseable {
     public static DirectoryLock acquire(Path directory) {
         try {
             DurableFiles.createDirectories(directory);
-            FileChannel channel =
-                    FileChannel.open(
-                            directory.resolve(FILE_NAME),
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.WRITE);
-            if (!tryLock(channel)) {
-                channel.close();
-                throw StorageDirectoryException.rejection(
-                        "directory " + directory + " is in use by another process");
-            }
-            return new DirectoryLock(channel);
+            return lock(directory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new StorageDirectoryException(
                     "directory " + directory + " cannot be written: " + e.getMessage(), e);
         }
     }
 
-    private static boolean tryLock(FileChannel channel) throws IOException {
+    /** Does the same without write access. It admits the readers of other processes. */
+    public static DirectoryLock acquireToRead(Path directory) {
         try {
-            return channel.tryLock() != null;
+            return lock(directory, true, StandardOpenOption.READ);
+        } catch (NoSuchFileException _) {
+            return new DirectoryLock(() -> {}); // An engine would have created the file.
+        } catch (IOException e) {
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e, e);
+        }
+    }
+
+    private static DirectoryLock lock(Path directory, boolean isShared, OpenOption... options)
+            throws IOException {
+        FileChannel channel = FileChannel.open(directory.resolve(FILE_NAME), options);
+        if (!tryLock(channel, isShared)) {
+            channel.close();
+            throw StorageDirectoryException.rejection(
+                    "directory " + directory + " is in use by another process");
+        }
+        return new DirectoryLock(channel);
+    }
+
+    private static boolean tryLock(FileChannel channel, boolean isShared) throws IOException {
+        try {
+            return channel.tryLock(0, Long.MAX_VALUE, isShared) != null;
         } catch (OverlappingFileLockException e) {
             return false; // This process already holds the lock.
         }
@@ -55,7 +71,7 @@ public final class DirectoryLock implements AutoCloseable {
     @Override
     public void close() {
         try {
-            channel.close();
+            file.close();
         } catch (IOException e) {
             throw new StorageDirectoryException(
                     "failed to release the directory lock: " + e.getMessage(), e);

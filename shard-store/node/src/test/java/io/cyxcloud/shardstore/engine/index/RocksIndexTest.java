@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -113,9 +115,26 @@ final class RocksIndexTest {
     }
 
     @Test
-    void aReadOnlyEngineVerifiesEverything() throws IOException {
+    void aReadOnlyEngineVerifiesEverything(@TempDir Path scratch) throws IOException {
         TestDirectories.flipBit(table(), Files.size(table()) / 2, 0);
-        assertRebuilt(ShardEngine.openReadOnly(directory, TestShards.CONFIG));
+        assertRebuilt(ShardEngine.openReadOnly(directory, TestShards.CONFIG, scratch));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CURRENT", "MANIFEST-*"})
+    void aReadOnlyEngineNeedsNeitherTheLockNorAReadableIndex(String pattern, @TempDir Path scratch)
+            throws IOException {
+        Files.delete(directory.resolve("lock"));
+        try (var files = Files.newDirectoryStream(directory.resolve("index"), pattern)) {
+            Path unreadable = files.iterator().next();
+            Files.delete(unreadable);
+            Files.createDirectory(unreadable);
+        }
+        try (ShardEngine engine = ShardEngine.openReadOnly(directory, TestShards.CONFIG, scratch)) {
+            assertThat(TestShards.read(engine, REAL_SHARD, 0, 1))
+                    .isEqualTo(TestShards.bytes(REAL_SHARD));
+        }
+        assertThat(directory.resolve("lock")).doesNotExist();
     }
 
     @Test
