@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.process;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,17 @@ public final class DirectoryTree {
         if (name.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
             throw new OperatorException(
                     name + " has a character above U+FFFF, such as an emoji; rename the directory");
+        }
+    }
+
+    /**
+     * Creates a role's directory for RocksDB, or throws {@link OperatorException} if it is unfit.
+     */
+    public static void createForState(Path directory) throws IOException {
+        requireUsableName(directory);
+        DurableFiles.createDirectories(directory);
+        try (var entries = Files.list(directory)) {
+            entries.forEach(FileOwners::requireNoTakeover);
         }
     }
 

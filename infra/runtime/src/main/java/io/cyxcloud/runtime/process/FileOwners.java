@@ -48,7 +48,7 @@ public final class FileOwners {
             Files.delete(probe);
             if (!isKept) {
                 throw new OperatorException(
-                        "%s belongs to %s, who could not use the files that root would write. Run the command as that user (sudo -u), or give the directory to root (chown -R). No data was changed"
+                        "%s belongs to %s, who could not use the files that root would write. Run the command as that user, as in 'runuser -u %<s -- cyxcloud ...'. No data was changed"
                                 .formatted(entry, owner));
             }
         } catch (IOException _) {

@@ -14,7 +14,6 @@ import io.cyxcloud.backup.growth.GrowthLoop;
 import io.cyxcloud.backup.purge.PurgeTask;
 import io.cyxcloud.backup.purge.StorePurgeAgent;
 import io.cyxcloud.backup.purge.core.InstanceNames;
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.machine.log.BrokerDisks;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -130,8 +129,7 @@ final class PlacementRole {
     /** Starts the instance and returns once every partition has an owner. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        DirectoryTree.requireUsableName(config.machine().metadataDir());
-        DurableFiles.createDirectories(config.machine().metadataDir());
+        DirectoryTree.createForState(config.machine().metadataDir());
         QueryEndpoint endpoint =
                 new QueryEndpoint(
                         config.machine().roleAddress(),

@@ -1,6 +1,5 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.api.ChunkDirectory;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.api.Metadata;
@@ -58,8 +57,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        DirectoryTree.requireUsableName(config.machine().repairDir());
-        DurableFiles.createDirectories(config.machine().repairDir());
+        DirectoryTree.createForState(config.machine().repairDir());
         CloseableStack parts = new CloseableStack();
         try {
             ShardClient disks = parts.add(NetSection.client(config, context));
