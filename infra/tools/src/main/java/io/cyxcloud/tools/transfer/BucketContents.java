@@ -98,6 +98,9 @@ public final class BucketContents {
 
     /** Returns false if the bucket must be emptied first, and throws if that would not help. */
     private boolean deleteIfEmpty() {
+        if (!endpoint.mayHaveBucket(bucket)) {
+            throw new OperatorException("there is no bucket " + bucket);
+        }
         try {
             endpoint.call(S3Request.of("DELETE", bucket, ""), "");
             return true;

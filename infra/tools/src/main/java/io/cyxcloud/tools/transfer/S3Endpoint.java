@@ -114,11 +114,51 @@ public final class S3Endpoint implements AutoCloseable {
 
     /** Creates a bucket in the signing region. */
     public void createBucket(String name) {
+        var _ = mayHaveBucket(name);
         byte[] body = bucketConfiguration(region).getBytes(UTF_8);
         if (request(_ -> client.call(S3Request.of("PUT", name, ""), body)).has("etag")) {
             throw new OperatorException(
                     "the endpoint stored an object named '%s' instead of a bucket. Delete it, and remove the bucket from the endpoint's host name"
                             .formatted(name));
+        }
+    }
+
+    /**
+     * Returns false if a bucket is known to be missing. Throws if its name may address an object,
+     * as it does if the endpoint's host name selects a bucket. Call it before a bucket is created
+     * or deleted.
+     */
+    boolean mayHaveBucket(String name) {
+        try {
+            var _ =
+                    request(_ ->
+                            BucketPage.parse(
+                                    client.readXml(
+                                            S3Request.of("GET", "", "").with("max-buckets", "1"))));
+            return true;
+        } catch (OperatorException e) {
+            if (!(e.getCause() instanceof RejectedRequestException rejected
+                    && rejected.code().equals("AccessDenied"))) {
+                throw e;
+            }
+        }
+        try {
+            if (request(_ -> client.call(S3Request.of("HEAD", name, ""))).has("etag")) {
+                throw new OperatorException(
+                        "'%s' is an object; remove the bucket from the endpoint's host name"
+                                .formatted(name));
+            }
+            return true;
+        } catch (OperatorException e) {
+            return switch (RejectedRequestException.statusOf(e)) {
+                case 404 -> false;
+                case 403 ->
+                        throw new OperatorException(
+                                "AccessDenied: the command needs s3:ListAllMyBuckets or s3:ListBucket too, to check that '%s' is no object"
+                                        .formatted(name),
+                                e);
+                default -> throw e;
+            };
         }
     }
 

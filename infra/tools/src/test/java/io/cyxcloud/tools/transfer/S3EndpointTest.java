@@ -1,5 +1,6 @@
 package io.cyxcloud.tools.transfer;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -12,7 +13,10 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,11 @@ class S3EndpointTest {
     private static final String NO_BUCKETS =
             "<ListAllMyBucketsResult><Buckets/></ListAllMyBucketsResult>";
 
+    private static final String DENIAL = "<Error><Code>AccessDenied</Code></Error>";
+    private static final String KEYS = "200 Keys";
+    private static final String OBJECT = "200 OK\r\nETag: \"0\"";
+
+    private final List<String> methods = new CopyOnWriteArrayList<>();
     private ServerSocket server;
     private S3Endpoint endpoint;
 
@@ -42,17 +51,29 @@ class S3EndpointTest {
                                 null),
                         Duration.ofSeconds(2),
                         () -> {});
-        Thread responder = Thread.ofVirtual().start(() -> respondOnce(""));
+        Thread responder = respond("200 OK");
         endpoint.buckets(bucket -> fail("unexpected " + bucket));
         responder.join();
+        methods.clear();
     }
 
-    private void respondOnce(String headers) {
+    /** Responds to one request with each status and its headers, and notes the requests. */
+    private Thread respond(String... heads) {
+        return Thread.ofVirtual().start(() -> Stream.of(heads).forEach(this::respondOnce));
+    }
+
+    private void respondOnce(String head) {
         try (Socket client = server.accept()) {
-            var _ = client.getInputStream().read(new byte[10_000]);
+            byte[] request = new byte[10_000];
+            var _ = client.getInputStream().read(request);
+            methods.add(new String(request, StandardCharsets.US_ASCII).split(" ", 2)[0]);
+            String body =
+                    head.equals(KEYS)
+                            ? "<ListBucketResult/>"
+                            : head.startsWith("200") ? NO_BUCKETS : DENIAL;
             String response =
-                    "HTTP/1.1 200 OK\r\n%sContent-Length: %d\r\n\r\n%s"
-                            .formatted(headers, NO_BUCKETS.length(), NO_BUCKETS);
+                    "HTTP/1.1 %s\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(head, body.length(), body);
             client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -67,9 +88,32 @@ class S3EndpointTest {
 
     @Test
     void anObjectDoesNotPassForANewBucket() {
-        var _ = Thread.ofVirtual().start(() -> respondOnce("ETag: \"0\"\r\n"));
+        var _ = respond("403 No", "404 No", OBJECT);
         assertThatThrownBy(() -> endpoint.createBucket("inner"))
                 .hasMessageContaining("stored an object named 'inner'");
+    }
+
+    @Test
+    void anEndpointThatListsKeysGetsNoRequestForABucket() {
+        var _ = respond(KEYS, KEYS);
+        assertThatThrownBy(() -> endpoint.createBucket("inner"))
+                .hasMessageContaining("names no bucket");
+        assertThatThrownBy(new BucketContents(endpoint, "inner")::deleteAll)
+                .hasMessageContaining("names no bucket");
+        assertThat(methods).containsOnly("GET");
+    }
+
+    @Test
+    void aCallerWhoCannotListChangesNoObjectInPlaceOfABucket() {
+        var _ = respond("403 No", OBJECT, "403 No", "403 No", "403 No", OBJECT, "403 No", "404 No");
+        assertThatThrownBy(() -> endpoint.createBucket("inner"))
+                .hasMessageContaining("is an object");
+        assertThatThrownBy(() -> endpoint.createBucket("inner"))
+                .hasMessageContaining("s3:ListBucket");
+        BucketContents contents = new BucketContents(endpoint, "inner");
+        assertThatThrownBy(contents::deleteAll).hasMessageContaining("is an object");
+        assertThatThrownBy(contents::deleteBucket).hasMessageContaining("no bucket inner");
+        assertThat(methods).containsOnly("GET", "HEAD");
     }
 
     @Test
