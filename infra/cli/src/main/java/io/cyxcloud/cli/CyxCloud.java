@@ -56,21 +56,19 @@ import io.cyxcloud.cli.users.UserCommand;
 import io.cyxcloud.events.codec.RulesException;
 import io.cyxcloud.events.log.ArchiveUnavailableException;
 import io.cyxcloud.events.log.LogGapException;
-import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.config.ConfigException;
 import io.cyxcloud.runtime.config.Spelling;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -293,7 +291,7 @@ public final class CyxCloud {
             for (ArgSpec argument : command.commandSpec().args()) {
                 Object value = argument.getValue();
                 for (Object one : value instanceof List<?> all ? all : Arrays.asList(value)) {
-                    if (one instanceof Path path && hasLink(path)) {
+                    if (one instanceof Path path) {
                         PinnedFile.requireTrustedLinks(path);
                     }
                 }
@@ -301,12 +299,6 @@ public final class CyxCloud {
         } catch (FileSystemException e) {
             throw new ExecutionException(command.commandSpec().commandLine(), e.getMessage(), e);
         }
-    }
-
-    /** Spares most commands the time that linking the native calls takes. */
-    private static boolean hasLink(Path path) {
-        return Stream.iterate(path, Objects::nonNull, Path::getParent)
-                .anyMatch(Files::isSymbolicLink);
     }
 
     private static String name(ArgSpec argument) {

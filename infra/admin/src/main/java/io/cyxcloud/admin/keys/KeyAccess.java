@@ -94,7 +94,7 @@ public record KeyAccess(Path file, Optional<RunDirectory> server) {
      * Rejects a change to one of a server's copies, which the server would undo, and root's change
      * to another user's file.
      */
-    public static void requireChangeable(Path file, String option) {
+    public static void requireChangeable(Path file, String option) throws IOException {
         if (SharedFiles.isCopy(file)) {
             throw new OperatorException(
                     "%s is a server's copy, and a change to it would be lost. Omit %s while the server runs"

@@ -67,8 +67,12 @@ record SetupNode(Source source, JsonPointer pointer, JsonNode value) {
                                                     : e.getLocation().getLineNr(),
                                             e.getOriginalMessage()));
         } catch (IOException e) {
+            String reason = OperatorException.describe(e);
             throw new OperatorException(
-                    "cannot read %s: %s".formatted(file, OperatorException.describe(e)), e);
+                    reason.contains(file.toString())
+                            ? reason
+                            : "cannot read %s: %s".formatted(file, reason),
+                    e);
         }
     }
 

@@ -13,6 +13,7 @@ import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.process.DirectoryTree;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -80,6 +81,7 @@ public final class ReplayCommand implements Callable<Integer> {
                                 ? new ReplayEnd.Now()
                                 : new ReplayEnd.At(TimestampArgument.parseMs(to));
         CyxConfig config = broker.awaitCluster("replay");
+        FileOwners.createTrusted(into);
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         List<PartitionDigest> digests;

@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.options;
 
 import io.cyxcloud.events.file.DurableFiles;
-import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.PinnedFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;

@@ -6,6 +6,7 @@ import io.cyxcloud.machine.disk.DiskLabel;
 import io.cyxcloud.placement.projection.LocalPostgres;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.runtime.process.LogSetup;
 import io.cyxcloud.runtime.process.ProcessProgress;
 import io.cyxcloud.runtime.process.StartupWatch;
@@ -100,7 +101,8 @@ public final class DevCommand implements Callable<Integer> {
 
     private LocalPostgres startDatabase(int databasePort) {
         try {
-            return LocalPostgres.start(data.resolve("postgres"), databasePort);
+            return LocalPostgres.start(
+                    FileOwners.createTrusted(data.resolve("postgres")), databasePort);
         } catch (IOException e) {
             throw new OperatorException(
                     e.getMessage() + " To use an existing database, set projection.jdbcUrl.", e);

@@ -1,5 +1,6 @@
 package io.cyxcloud.cli.setup;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.tls.TlsSnapshot;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -116,7 +117,10 @@ public final class InitCommand implements Callable<Integer> {
         SecretsDirectory secrets = new SecretsDirectory(dir);
         Path pki = secrets.pki();
         Path keys = secrets.keyFile();
-        FileOwners.requireNoTakeover(pki);
+        FileOwners.createTrusted(dir, DurableFiles.PRIVATE_DIRECTORY);
+        for (Path entry : List.of(pki, keys, secrets.credentials())) {
+            FileOwners.requireNoTakeover(entry);
+        }
         secrets.requireCompleteIfInUse();
         CertificateAuthority authority;
         try {

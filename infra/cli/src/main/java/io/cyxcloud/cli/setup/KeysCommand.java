@@ -3,7 +3,6 @@ package io.cyxcloud.cli.setup;
 import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -14,6 +13,7 @@ import io.cyxcloud.ingest.keys.TransitLock;
 import io.cyxcloud.runtime.config.ConfigValue;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -344,7 +344,7 @@ public final class KeysCommand implements Callable<Integer> {
                 key.open(currentPassphrase -> {
                     List<String> lines =
                             KeyShares.split(key.read(currentPassphrase), shares, threshold);
-                    DurableFiles.createDirectories(directory);
+                    FileOwners.createTrusted(directory);
                     List<Path> files = new ArrayList<>();
                     for (String line : lines) {
                         Path file = directory.resolve("share-" + (files.size() + 1));
@@ -388,6 +388,7 @@ public final class KeysCommand implements Callable<Integer> {
                         lines.add(Files.readString(share));
                     }
                     KeySet keys = KeyShares.join(lines);
+                    FileOwners.createTrustedParents(file);
                     KeyFile.restore(file, keys, newPassphrase);
                     return keys.summaries().size();
                 });

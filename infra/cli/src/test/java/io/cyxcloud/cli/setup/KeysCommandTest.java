@@ -74,13 +74,16 @@ class KeysCommandTest {
         for (String command :
                 List.of(
                         "init --dir=%s gateway:g",
+                        "init --dir=%s/new",
+                        "keys escrow --key-file=%s/keys/master.key --to=%<s/shares",
+                        "role gateway --log-file=%s/new/gateway.log",
                         "keys rotate --key-file=%s/keys/master.key",
                         "pki issue --dir=%s/pki --role=gateway --name=g")) {
             errors.getBuffer().setLength(0);
             assertThat(run(command.formatted(directory).split(" ")))
                     .as(errors::toString)
                     .isEqualTo(1);
-            assertThat(errors.toString()).contains("Run the command as that user");
+            assertThat(errors.toString()).contains("run the command as that user");
         }
     }
 

@@ -85,7 +85,7 @@ final class DiskSearch {
      */
     Set<Hit> inBackup(Path nodes, KeyRing keys) throws IOException {
         Set<Hit> hits = new HashSet<>();
-        try (OfflineDisks disks = OfflineDisks.open(List.of(nodes), _ -> {})) {
+        try (OfflineDisks disks = OfflineDisks.open(List.of(nodes), false, _ -> {})) {
             DiskFiles files = DiskFiles.ofDisks(disks, keys);
             assertThat(files.list("logs/")).isNotEmpty();
             for (String name : files.list("")) {

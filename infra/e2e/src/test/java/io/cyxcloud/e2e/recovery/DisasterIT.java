@@ -373,7 +373,7 @@ class DisasterIT {
         AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
         List<Long> epochs = new ArrayList<>();
         try (OfflineDisks disks =
-                OfflineDisks.open(all.stream().map(Disk::shards).toList(), LOG::info)) {
+                OfflineDisks.open(all.stream().map(Disk::shards).toList(), false, LOG::info)) {
             BackupStore backup =
                     DiskFiles.ofDisks(disks, FileKeyProvider.open(all.getFirst().keyFile()));
             RestorePlanner.choose(backup, null, LOG::info)

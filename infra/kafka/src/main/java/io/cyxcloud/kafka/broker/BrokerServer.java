@@ -1,6 +1,5 @@
 package io.cyxcloud.kafka.broker;
 
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.kafka.access.RoleAuthorizer;
@@ -10,6 +9,7 @@ import io.cyxcloud.runtime.config.MachineConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerSecurity;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -119,7 +119,7 @@ public final class BrokerServer implements AutoCloseable {
         Set<String> topicIds;
         BrokerReserve reserve;
         try {
-            DurableFiles.createDirectories(directory);
+            FileOwners.createTrusted(directory);
             reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
             if (!files.recover()) {

@@ -39,7 +39,7 @@ final class DiskLock implements AutoCloseable {
      * @throws OperatorException if it is in use, or if root would take over another user's disk
      */
     static DiskLock acquire(Path directory) throws IOException {
-        DurableFiles.createDirectories(directory);
+        FileOwners.createTrusted(directory);
         Path file = directory.resolve(FILE_NAME);
         FileOwners.requireNoTakeover(directory.resolve(DiskLabel.FILE_NAME));
         if (!Files.exists(file)) {

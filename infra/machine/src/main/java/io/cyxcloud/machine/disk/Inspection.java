@@ -1,6 +1,8 @@
 package io.cyxcloud.machine.disk;
 
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.format.DataFormat;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -38,6 +40,7 @@ sealed interface Inspection {
     /** Blocks for as long as the device does. */
     static Inspection of(Path directory) {
         try {
+            FileOwners.requireTrusted(directory);
             Mount mount = Mount.of(directory);
             List<String> entries = entries(directory);
             Optional<String> problem = Disk.formatProblem(directory);
@@ -52,6 +55,8 @@ sealed interface Inspection {
             return entries.contains(DiskLabel.FILE_NAME)
                     ? new Formatted(DiskLabel.read(directory), mount)
                     : unlabelled(directory, entries, mount);
+        } catch (OperatorException e) {
+            return new Foreign("cannot be used: " + e.getMessage());
         } catch (NotDirectoryException e) {
             return new Unreadable("is not a directory");
         } catch (IOException e) {

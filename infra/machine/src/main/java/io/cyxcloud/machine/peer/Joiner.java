@@ -12,6 +12,7 @@ import io.cyxcloud.machine.peer.PeerClient.Target;
 import io.cyxcloud.machine.peer.core.SharedState.Applicant;
 import io.cyxcloud.runtime.config.MachineConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.runtime.process.ServerLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -199,8 +200,13 @@ public final class Joiner {
         }
         Path file = Path.of(argument.substring(1));
         String text;
-        try (InputStream in = Files.newInputStream(file)) {
-            text = new String(in.readNBytes(TOKEN_FILE_BYTES_MAX), StandardCharsets.UTF_8).strip();
+        try {
+            FileOwners.requireExistingTrusted(file);
+            try (InputStream in = Files.newInputStream(file)) {
+                text =
+                        new String(in.readNBytes(TOKEN_FILE_BYTES_MAX), StandardCharsets.UTF_8)
+                                .strip();
+            }
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         } catch (IOException e) {

@@ -142,13 +142,17 @@ class DiskSetTest {
     @Test
     @Tag("faults") // Only root can give a file away.
     void rootDoesNotTakeOverAnotherUsersDisk() throws IOException {
-        Files.setAttribute(Files.createDirectory(root.resolve("a")), "unix:uid", 65_534);
-        var _ = start("a", "b"); // An empty directory may belong to anyone.
+        Path theirs = Files.createDirectory(root.resolve("theirs"));
+        Files.setAttribute(theirs, "unix:uid", 65_534);
+        assertThatThrownBy(() -> open("a", "theirs/b"))
+                .hasMessageContaining("could replace the files");
+        assertThat(root.resolve("a")).doesNotExist();
+        var _ = start("a", "b");
         closeAll();
         Files.setAttribute(root.resolve("b").resolve(DiskLabel.FILE_NAME), "unix:uid", 65_534);
         assertThatThrownBy(() -> open("a", "b"))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("Run the command as that user");
+                .hasMessageContaining("run the command as that user");
     }
 
     @Test

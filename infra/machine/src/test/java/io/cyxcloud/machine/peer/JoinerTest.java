@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,15 @@ class JoinerTest {
         Joiner.requireSameCluster("@" + directory.resolve("absent"), UUID.randomUUID());
         assertThatThrownBy(() -> Joiner.requireSameCluster(token, UUID.randomUUID()))
                 .hasMessageContaining("left untouched");
+    }
+
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void anotherUserCannotPlantAToken() throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), machine().found().invite());
+        Files.setAttribute(file, "unix:uid", 65_534);
+        assertThatThrownBy(() -> machine().join("@" + file))
+                .hasMessageContaining("could replace the files");
     }
 
     @Test

@@ -96,7 +96,7 @@ public enum DataFormat {
      *     is then unchanged
      */
     public void require(Path directory) throws IOException {
-        DurableFiles.createDirectories(directory);
+        FileOwners.createTrusted(directory);
         FileOwners.requireNoTakeover(directory.resolve(dataEntry));
         if (checkMarkers(directory)) {
             return;

@@ -1,16 +1,17 @@
 package io.cyxcloud.runtime.metrics;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,10 +111,7 @@ public final class ProcessMonitor implements AutoCloseable {
         ObjectNode group = Json.MAPPER.createObjectNode();
         group.putArray("targets").add(address);
         group.putObject("labels").put("role", kind);
-        Files.createDirectories(file.getParent());
-        Path written = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(written, Json.MAPPER.createArrayNode().add(group) + "\n");
-        Files.move(
-                written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        FileOwners.createTrustedParents(file);
+        DurableFiles.replace(file, Json.MAPPER.createArrayNode().add(group) + "\n");
     }
 }

@@ -1,6 +1,5 @@
 package io.cyxcloud.runtime.process;
 
-import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,9 +27,11 @@ public final class DirectoryTree {
      */
     public static void createForState(Path directory) throws IOException {
         requireUsableName(directory);
-        DurableFiles.createDirectories(directory);
+        FileOwners.createTrusted(directory);
         try (var entries = Files.list(directory)) {
-            entries.forEach(FileOwners::requireNoTakeover);
+            for (Path entry : entries.toList()) {
+                FileOwners.requireNoTakeover(entry);
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 package io.cyxcloud.runtime.process;
 
-import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -17,21 +17,28 @@ public final class LogSetup {
 
     private LogSetup() {}
 
-    /** Logs to a rolling file, keeping at most three files of 10 MiB. */
+    /**
+     * Logs to a rolling file, keeping at most three files of 10 MiB.
+     *
+     * @throws OperatorException if its directory cannot be created, or is not trusted
+     */
     public static void toFile(Path file) {
         if (System.getProperty(CONFIGURATION) == null) {
+            createDirectory(file);
             System.setProperty(CONFIGURATION, configuration("file"));
             System.setProperty(FILE, file.toString());
-            createDirectory(file);
         }
     }
 
     /** Creates the log directory durably. Logback would create it without a sync. */
     private static void createDirectory(Path file) {
         try {
-            DurableFiles.createParents(file);
+            FileOwners.createTrustedParents(file);
         } catch (IOException e) {
-            // the role reports an unusable data directory, and logback an unusable log file
+            throw new OperatorException(
+                    "cannot write the log file %s: %s"
+                            .formatted(file, OperatorException.describe(e)),
+                    e);
         }
     }
 

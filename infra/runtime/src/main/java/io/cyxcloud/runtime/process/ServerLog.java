@@ -12,6 +12,8 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
 import io.cyxcloud.events.thread.BackgroundThread;
+import io.cyxcloud.runtime.error.OperatorException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,14 +125,15 @@ public final class ServerLog implements AutoCloseable {
                     logs.getLogger(Logger.ROOT_LOGGER_NAME).callAppenders(event);
                 }
             }
-        } catch (JoranException e) {
+        } catch (JoranException | IOException | OperatorException e) {
             fail(file, e);
         } finally {
             logs.stop();
         }
     }
 
-    private void configure(LoggerContext logs, Path file) throws JoranException {
+    private void configure(LoggerContext logs, Path file) throws JoranException, IOException {
+        FileOwners.createTrustedParents(file);
         logs.putProperty(LogSetup.FILE, file.toString());
         logs.getStatusManager()
                 .add((Status status) -> {

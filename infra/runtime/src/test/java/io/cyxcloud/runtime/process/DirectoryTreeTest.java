@@ -13,10 +13,8 @@ class DirectoryTreeTest {
     @Test
     @Tag("faults") // Only root can give a file away.
     void rootDoesNotTakeOverAnotherUsersState(@TempDir Path state) throws IOException {
-        Files.setAttribute(state, "unix:uid", 65_534);
-        DirectoryTree.createForState(state); // An empty directory may belong to anyone.
         Files.setAttribute(Files.createDirectory(state.resolve("stores")), "unix:uid", 65_534);
         assertThatThrownBy(() -> DirectoryTree.createForState(state))
-                .hasMessageContaining("Run the command as that user");
+                .hasMessageContaining("run the command as that user");
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,19 @@ class ServerLogTest {
         assertThat(terminal.list)
                 .map(ILoggingEvent::getMessage)
                 .containsExactly("problem", "waiting");
+    }
+
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void rootDoesNotLogToAnotherUsersDirectory(@TempDir Path directory) throws IOException {
+        Files.setAttribute(directory, "unix:uid", 65_534);
+        try (ServerLog log = new ServerLog(root, "")) {
+            var _ = log.open(directory.resolve("server.log"));
+            await().until(() -> !terminal.list.isEmpty());
+        }
+        assertThat(terminal.list.getFirst().getFormattedMessage())
+                .contains("could replace the files");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test

@@ -4,17 +4,17 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
-import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.FileOwners;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
+import java.io.IOException;
 import java.net.URI;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Map;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -30,29 +30,28 @@ public final class ArchiveLocation {
     private ArchiveLocation() {}
 
     /**
-     * Opens an export without creating anything. The cluster's key file encrypts it, and is read on
-     * first use. For a bucket, the standard AWS environment variables supply the endpoint, region
-     * and credentials.
+     * Opens an export. The cluster's key file encrypts it, and is read on first use. For a bucket,
+     * the standard AWS environment variables supply the endpoint, region and credentials.
      *
-     * @param writes whether the caller will change it
+     * @param writes whether the caller will change it; only then is a directory created
      * @throws OperatorException if a bucket has no credentials, or another user is in the way
      */
     public static BackupStore open(String location, CyxConfig config, boolean writes) {
         try {
             return new EncryptedBackupStore(
                     stored(location, writes), KeySection.openOnFirstUse(config.ingest()));
-        } catch (FileSystemException e) {
+        } catch (IOException e) {
             throw new OperatorException(OperatorException.describe(e), e);
         }
     }
 
-    private static BackupStore stored(String location, boolean writes) throws FileSystemException {
+    private static BackupStore stored(String location, boolean writes) throws IOException {
         return switch (TransferLocation.parse(location)) {
             case Local(Path directory) -> {
                 Path logs = directory.resolve(LogBackup.LOGS);
                 PinnedFile.requireTrustedLinks(logs);
                 if (writes) {
-                    FileOwners.requireNoTakeover(logs);
+                    FileOwners.requireNoTakeover(FileOwners.createTrusted(logs));
                 }
                 yield new DirectoryBackupStore(directory);
             }

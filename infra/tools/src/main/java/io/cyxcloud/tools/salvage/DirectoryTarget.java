@@ -2,8 +2,8 @@ package io.cyxcloud.tools.salvage;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.FilePrograms;
-import io.cyxcloud.jobs.copy.PinnedFile;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.tools.salvage.core.FoundVersion;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;

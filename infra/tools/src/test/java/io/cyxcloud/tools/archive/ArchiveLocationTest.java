@@ -32,6 +32,6 @@ class ArchiveLocationTest {
         Files.setAttribute(Files.createDirectory(export.resolve("logs")), "unix:uid", 65_534);
         var _ = ArchiveLocation.open(export.toString(), config, false);
         assertThatThrownBy(() -> ArchiveLocation.open(export.toString(), config, true))
-                .hasMessageContaining("Run the command as that user");
+                .hasMessageContaining("run the command as that user");
     }
 }

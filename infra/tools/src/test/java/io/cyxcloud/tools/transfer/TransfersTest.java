@@ -14,7 +14,7 @@ import io.cyxcloud.events.object.ObjectAttributes;
 import io.cyxcloud.jobs.copy.CopyContext;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
-import io.cyxcloud.jobs.copy.PinnedFile;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.s3.protocol.core.IsoTime;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;

@@ -75,17 +75,12 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     private final Scratch scratch = new Scratch();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
-    /** Opens the disks, and undoes the effects of a crash on them. */
-    public static OfflineDisks open(List<Path> directories, Consumer<String> progress)
-            throws IOException {
-        return open(directories, false, progress);
-    }
-
     /**
      * Opens every disk under the given directories. Disks that cannot be opened are reported and
      * skipped.
      *
-     * @param isReadOnly whether to use {@link ShardEngine#openReadOnly}
+     * @param isReadOnly whether to use {@link ShardEngine#openReadOnly}, and not to undo the
+     *     effects of a crash on the disks
      * @throws OperatorException if no disk is found
      */
     public static OfflineDisks open(
@@ -162,10 +157,10 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     private void add(Path directory, boolean isReadOnly, Consumer<String> progress) {
-        if (!isReadOnly) {
-            FileOwners.requireNoTakeover(directory.resolve("segments"));
-        }
         try {
+            if (!isReadOnly) {
+                FileOwners.requireNoTakeover(directory.resolve("segments"));
+            }
             DiskId id = new DiskId("disk-" + disks.size());
             disks.put(
                     id,
@@ -173,7 +168,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                             ? ShardEngine.openReadOnly(
                                     directory, NO_MAINTENANCE, scratch.directory())
                             : ShardEngine.open(directory, NO_MAINTENANCE));
-        } catch (StorageDirectoryException e) {
+        } catch (StorageDirectoryException | IOException e) {
             progress.accept("skipped: " + e.getMessage());
         }
     }

@@ -293,6 +293,8 @@ final class DiskFilesTest {
                 DiskFiles files = DiskFiles.ofDisks(disks, keys);
                 assertThat(files.list("logs/")).containsExactly(NAME);
                 assertThat(files.find(NAME)).hasValue(content);
+                assertThatThrownBy(() -> ShardEngine.open(directory.resolve("n3"), config))
+                        .hasMessageContaining("in use");
             }
         }
     }

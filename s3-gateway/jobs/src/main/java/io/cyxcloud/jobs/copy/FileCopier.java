@@ -8,6 +8,7 @@ import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.s3client.http.RawS3Client;
 import io.cyxcloud.jobs.s3client.http.ResponseStream;
 import io.cyxcloud.jobs.s3client.http.S3Request;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.s3.protocol.core.ChecksumAlgorithm;
 import java.io.EOFException;
 import java.io.IOException;

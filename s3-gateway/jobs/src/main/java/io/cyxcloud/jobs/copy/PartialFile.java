@@ -2,6 +2,7 @@ package io.cyxcloud.jobs.copy;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.file.FilePrograms;
+import io.cyxcloud.runtime.process.PinnedFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.cyxcloud.jobs.copy;
+package io.cyxcloud.runtime.process;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
@@ -27,8 +27,6 @@ final class DescriptorCalls {
     static final int O_PATH = 010000000;
     static final int O_NOFOLLOW =
             System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
-
-    static final int EFFECTIVE_USER = (int) call(link("geteuid", FunctionDescriptor.of(JAVA_INT)));
 
     private static final int O_CLOEXEC = 02000000;
     private static final int PATH_MAX = 4096;

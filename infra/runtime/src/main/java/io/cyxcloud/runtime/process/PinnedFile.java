@@ -1,4 +1,4 @@
-package io.cyxcloud.jobs.copy;
+package io.cyxcloud.runtime.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A file or directory that is held by a descriptor, so that another user cannot redirect a transfer
@@ -87,6 +88,10 @@ public final class PinnedFile implements AutoCloseable {
 
     /** Throws if a path, which need not exist, now has a link that would not be followed. */
     public static void requireTrustedLinks(Path file) throws FileSystemException {
+        if (Stream.iterate(file, Objects::nonNull, Path::getParent)
+                .noneMatch(Files::isSymbolicLink)) {
+            return; // Spares most commands the time that linking the native calls takes.
+        }
         try {
             walk(DescriptorCalls.AT_FDCWD, bytes(file), false, new Trail()).close();
         } catch (UntrustedLinkException e) {
@@ -128,15 +133,9 @@ public final class PinnedFile implements AutoCloseable {
 
     private void claim() throws IOException {
         requireEmpty();
-        // Some file systems give all files another owner than the user who creates them.
-        Path probe = DurableFiles.temporarySibling(path().resolve("owner"));
-        try (PinnedFile created = createEntry(probe, 0600)) {
-            if (!created.owner().equals(owner())) {
-                throw new FileSystemException(
-                        null, null, "it belongs to another user; give a new directory inside it");
-            }
-        } finally {
-            Files.deleteIfExists(probe);
+        if (ownerOfNewFiles() != owner()) {
+            throw new FileSystemException(
+                    null, null, "it belongs to another user; give a new directory inside it");
         }
         try {
             Files.setPosixFilePermissions(path(), DurableFiles.PRIVATE_DIRECTORY.value());
@@ -144,6 +143,19 @@ public final class PinnedFile implements AutoCloseable {
             // Only a file system without modes refuses the owner.
         }
         requireEmpty(); // Others may have written to it until now.
+    }
+
+    /**
+     * Returns the user id of the files that this user creates in this directory. Some file systems
+     * give all files one owner.
+     */
+    long ownerOfNewFiles() throws IOException {
+        Path probe = DurableFiles.temporarySibling(path().resolve("owner"));
+        try (PinnedFile created = createEntry(probe, 0600)) {
+            return created.owner();
+        } finally {
+            Files.deleteIfExists(probe);
+        }
     }
 
     private void requireEmpty() throws IOException {
@@ -223,12 +235,14 @@ public final class PinnedFile implements AutoCloseable {
             try {
                 target = walk(descriptor, text.get(), false, trail);
             } catch (IOException e) {
-                requireTrusted(entry, 0); // The caller may go on to create the target.
+                requireTrusted(
+                        entry, FileOwners.ROOT); // The caller may go on to create the target.
                 throw e;
             }
             try {
                 // Through /proc, another user's directory can have mounts of that user's choice.
-                requireTrusted(entry, trail.linksInProc == before ? target.owner() : 0);
+                requireTrusted(
+                        entry, trail.linksInProc == before ? target.owner() : FileOwners.ROOT);
             } catch (IOException e) {
                 target.close();
                 throw e;
@@ -237,15 +251,15 @@ public final class PinnedFile implements AutoCloseable {
         }
     }
 
-    private void requireTrusted(PinnedFile link, Object alsoTrusted) throws IOException {
-        List<Object> trusted = List.of(0, DescriptorCalls.EFFECTIVE_USER, alsoTrusted);
+    private void requireTrusted(PinnedFile link, long alsoTrusted) throws IOException {
+        List<Long> trusted = List.of(FileOwners.ROOT, FileOwners.self(), alsoTrusted);
         if (!trusted.contains(link.owner()) || !trusted.contains(owner())) {
             throw new UntrustedLinkException(Files.readSymbolicLink(link.path()));
         }
     }
 
-    private Object owner() throws IOException {
-        return Files.getAttribute(path(), "unix:uid");
+    private long owner() throws IOException {
+        return FileOwners.read(path());
     }
 
     private static String bytes(Path path) {
@@ -258,12 +272,12 @@ public final class PinnedFile implements AutoCloseable {
     }
 
     /** Pins the {@link #entry} itself, even if it is a link. */
-    PinnedFile pinEntry(Path file) throws IOException {
+    public PinnedFile pinEntry(Path file) throws IOException {
         return pin(bytes(lastName(file)));
     }
 
     /** Creates the {@link #entry} as an empty file. The umask applies to the mode. */
-    PinnedFile createEntry(Path file, int mode) throws IOException {
+    public PinnedFile createEntry(Path file, int mode) throws IOException {
         return new PinnedFile(
                 descriptor, bytes(lastName(file)), DescriptorCalls.O_WRONLY_CREAT_EXCL, mode);
     }

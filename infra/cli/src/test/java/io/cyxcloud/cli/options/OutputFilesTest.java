@@ -1,0 +1,33 @@
+package io.cyxcloud.cli.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OutputFilesTest {
+    @Test
+    @Tag("faults") // Only root can give a file away.
+    void aLinkThatAppearsAfterTheStartIsNotFollowed(@TempDir Path parent, @TempDir Path other)
+            throws IOException {
+        Path link = Files.createSymbolicLink(parent.resolve("link"), other);
+        Files.setAttribute(link, "unix:uid", 65_534, LinkOption.NOFOLLOW_LINKS);
+        Path file = link.resolve("new/report");
+        for (ThrowingCallable write :
+                List.<ThrowingCallable>of(
+                        () -> OutputFiles.prepare(file),
+                        () -> OutputFiles.create(file).close(),
+                        () -> OutputFiles.replace(file, "text"))) {
+            assertThatThrownBy(write).hasMessageContaining("another user controls the link");
+        }
+        assertThat(other).isEmptyDirectory();
+    }
+}
