@@ -83,7 +83,8 @@ public final class ExportCommand implements Callable<Integer> {
                     export(config, cluster, target);
                 } catch (LogUnavailableException | KafkaException | IOException e) {
                     if (!follow) {
-                        throw new OperatorException("the export failed: " + e.getMessage(), e);
+                        throw new OperatorException(
+                                "the export failed: " + OperatorException.describe(e), e);
                     }
                     Terminal.note(spec, "waiting: " + e.getMessage());
                     Thread.sleep(Duration.ofSeconds(everySeconds));

@@ -109,7 +109,7 @@ public final class ReplayCommand implements Callable<Integer> {
         try {
             return replay.run(end);
         } catch (IOException | IllegalStateException | TimeoutException e) {
-            throw new OperatorException("the replay failed: " + e.getMessage(), e);
+            throw new OperatorException("the replay failed: " + OperatorException.describe(e), e);
         }
     }
 

@@ -12,6 +12,7 @@ import io.cyxcloud.runtime.access.ClusterTls;
 import io.cyxcloud.runtime.access.LogPermissions;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -79,8 +80,8 @@ final class AnalystCommand implements Callable<Integer> {
         }
         AuthorityAccess authority =
                 dir == null
-                        ? AuthorityAccess.of(broker.server(), absolute(broker.data()))
-                        : AuthorityAccess.in(absolute(dir));
+                        ? AuthorityAccess.of(broker.server(), DirectoryTree.absolute(broker.data()))
+                        : AuthorityAccess.in(DirectoryTree.absolute(dir));
         String bootstrap =
                 authority.server().isPresent()
                         ? LogReplicas.externalServers(
@@ -113,10 +114,6 @@ final class AnalystCommand implements Callable<Integer> {
                 .server()
                 .map(server -> server.info().console())
                 .orElseGet(() -> "http://CONSOLE_HOST:" + broker.load("pki").console().port());
-    }
-
-    private static Path absolute(Path path) {
-        return path.toAbsolutePath().normalize();
     }
 
     private static String librdkafka(TlsFiles files) {

@@ -8,6 +8,7 @@ import io.cyxcloud.events.tls.Pem;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.machine.LocalServer;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
@@ -86,7 +87,7 @@ final class AuthorityAccess {
                     "the name " + subject.name() + " is reserved for a machine; choose another");
         }
         Path target = output == null ? Path.of(".") : output;
-        TlsFiles files = CertificateAuthority.files(target.toAbsolutePath().normalize(), subject);
+        TlsFiles files = CertificateAuthority.files(DirectoryTree.absolute(target), subject);
         OutputFiles.prepare(files.key());
         String own = Files.readString(open().files(subject).authority());
         if (Files.exists(files.authority())

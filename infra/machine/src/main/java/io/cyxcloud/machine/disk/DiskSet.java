@@ -10,6 +10,7 @@ import io.cyxcloud.machine.core.MachineIdentity;
 import io.cyxcloud.machine.core.Roster;
 import io.cyxcloud.machine.core.SyncTimes;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.AccessDeniedException;
@@ -92,7 +93,7 @@ public final class DiskSet implements AutoCloseable {
         try {
             disks.inspect(
                     Stream.concat(directories.stream(), metadataDirectories.stream())
-                            .map(path -> path.toAbsolutePath().normalize())
+                            .map(DirectoryTree::absolute)
                             .toList(),
                     directories.size());
             return disks;

@@ -35,6 +35,26 @@ public final class DirectoryTree {
         }
     }
 
+    /**
+     * Returns an absolute path to the same file, without {@code .} and {@code ..}. Unlike {@link
+     * Path#normalize}, it follows a link that precedes {@code ..}, as the kernel does.
+     */
+    public static Path absolute(Path path) {
+        Path at = Path.of("/");
+        for (Path name : path.toAbsolutePath()) {
+            if (name.toString().equals("..") && Files.isSymbolicLink(at)) {
+                try {
+                    FileOwners.requireTrusted(at);
+                    at = at.toRealPath();
+                } catch (IOException e) {
+                    throw new OperatorException(OperatorException.describe(e), e);
+                }
+            }
+            at = at.resolve(name).normalize();
+        }
+        return at;
+    }
+
     /** Deletes a directory recursively, if it exists. Lists one directory at a time. */
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {

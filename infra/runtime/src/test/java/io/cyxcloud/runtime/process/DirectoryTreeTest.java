@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -10,6 +11,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryTreeTest {
+    @Test
+    void twoDotsAfterALinkLeadToTheParentOfItsTarget(@TempDir Path root) throws IOException {
+        Path target = Files.createDirectories(root.resolve("a/b"));
+        Path link = Files.createSymbolicLink(root.resolve("link"), target);
+        assertThat(DirectoryTree.absolute(link.resolve("./../new")))
+                .isEqualTo(target.toRealPath().resolveSibling("new"));
+        assertThat(DirectoryTree.absolute(link.resolve("absent/../new")))
+                .isEqualTo(link.resolve("new"));
+    }
+
     @Test
     @Tag("faults") // Only root can give a file away.
     void rootDoesNotTakeOverAnotherUsersState(@TempDir Path state) throws IOException {

@@ -11,6 +11,7 @@ import io.cyxcloud.machine.peer.StableNames;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.pki.CertificateAuthority;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -77,7 +78,7 @@ public record LocalServer(RunDirectory run, ServerInfo info) {
     }
 
     private static Optional<LocalServer> select(List<LocalServer> servers, Path directory) {
-        String path = directory.toAbsolutePath().normalize().toString();
+        String path = DirectoryTree.absolute(directory).toString();
         List<LocalServer> listing =
                 servers.stream().filter(one -> one.info.directories().contains(path)).toList();
         if (listing.size() == 1) {
