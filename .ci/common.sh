@@ -77,7 +77,7 @@ install_for_tests() {
 
 # Lists surefire's and failsafe's reports of this run.
 reports() {
-  find . -path '*/target/*-reports/*' -newer "$stamp" \( -name '*Test.txt' -o -name '*IT.txt' \)
+  find . -path '*/target/*-reports/*' -newer "$stamp" -regextype egrep -regex '.*(Test|IT)(-faults)?\.txt'
 }
 
 print_slowest() {
@@ -105,7 +105,8 @@ count_tests() {
 # Runs the fault suites on the classes of the previous build. The arguments are for Maven.
 run_faults() {
   say "fault suites"
-  mvn -B verify -Pfaults,prebuilt "$@" </dev/null
+  # The suffix keeps the earlier report of a class that also has other tests.
+  mvn -B verify -Pfaults,prebuilt -Dsurefire.reportNameSuffix=faults "$@" </dev/null
 }
 
 run_clients() {
