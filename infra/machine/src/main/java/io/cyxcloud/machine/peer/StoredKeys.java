@@ -14,6 +14,7 @@ import io.cyxcloud.machine.peer.core.Ballot;
 import io.cyxcloud.machine.peer.core.Ledger;
 import io.cyxcloud.machine.peer.core.SharedState;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -146,7 +147,9 @@ public final class StoredKeys {
                 files.stream()
                         .filter(file -> file.toAbsolutePath().endsWith(SharedState.KEY_FILE))
                         .flatMap(file ->
-                                Copy.read(file.resolveSibling("..").resolve(LEDGER).normalize())
+                                Copy.read(
+                                        DirectoryTree.absolute(
+                                                file.resolveSibling("..").resolve(LEDGER)))
                                         .stream())
                         .toList();
         Optional<String> text =

@@ -37,17 +37,18 @@ public final class DirectoryTree {
 
     /**
      * Returns an absolute path to the same file, without {@code .} and {@code ..}. Unlike {@link
-     * Path#normalize}, it follows a link that precedes {@code ..}, as the kernel does.
+     * Path#normalize}, it follows a link that precedes {@code ..}, as the kernel does. If that link
+     * is broken or untrusted, the dots remain, and the path fails where it is used.
      */
     public static Path absolute(Path path) {
         Path at = Path.of("/");
         for (Path name : path.toAbsolutePath()) {
             if (name.toString().equals("..") && Files.isSymbolicLink(at)) {
                 try {
-                    FileOwners.requireTrusted(at);
+                    PinnedFile.requireTrustedLinks(at);
                     at = at.toRealPath();
-                } catch (IOException e) {
-                    throw new OperatorException(OperatorException.describe(e), e);
+                } catch (IOException _) {
+                    return path.toAbsolutePath();
                 }
             }
             at = at.resolve(name).normalize();

@@ -110,7 +110,8 @@ public final class FileOwners {
                     "%s belongs to %s, who could replace the files there. Use another path, or change its owner. If the data is that user's, run the command as that user, as in 'runuser -u %<s -- cyxcloud ...'"
                             .formatted(entry.normalize(), Files.getOwner(entry, NOFOLLOW_LINKS)));
         }
-        if (Files.isSymbolicLink(entry)) {
+        // A link in /proc leads elsewhere than its text says, for example to a pipe.
+        if (Files.isSymbolicLink(entry) && !parent.toRealPath().startsWith("/proc")) {
             if (!Files.notExists(entry)) {
                 var _ = read(entry); // Fails on a loop.
             }

@@ -235,8 +235,8 @@ public final class PinnedFile implements AutoCloseable {
             try {
                 target = walk(descriptor, text.get(), false, trail);
             } catch (IOException e) {
-                requireTrusted(
-                        entry, FileOwners.ROOT); // The caller may go on to create the target.
+                // The caller may go on to create the target.
+                requireTrusted(entry, FileOwners.ROOT);
                 throw e;
             }
             try {

@@ -126,7 +126,7 @@ public final class ServerLog implements AutoCloseable {
                 }
             }
         } catch (JoranException | IOException | OperatorException e) {
-            fail(file, e);
+            fail(file, OperatorException.describe(e));
         } finally {
             logs.stop();
         }

@@ -19,6 +19,9 @@ class DirectoryTreeTest {
                 .isEqualTo(target.toRealPath().resolveSibling("new"));
         assertThat(DirectoryTree.absolute(link.resolve("absent/../new")))
                 .isEqualTo(link.resolve("new"));
+        Files.delete(target);
+        assertThat(DirectoryTree.absolute(link.resolve("../new")))
+                .isEqualTo(link.resolve("../new"));
     }
 
     @Test

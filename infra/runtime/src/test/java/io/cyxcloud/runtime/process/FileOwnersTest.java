@@ -62,6 +62,16 @@ class FileOwnersTest {
     }
 
     @Test
+    void aPipeIsTrusted() throws Exception {
+        Process reader = new ProcessBuilder("cat").start();
+        try {
+            FileOwners.requireExistingTrusted(Path.of("/proc/%d/fd/0".formatted(reader.pid())));
+        } finally {
+            reader.destroy();
+        }
+    }
+
+    @Test
     void aBrokenLinkOrALoopCreatesNothing() throws Exception {
         assertThat(shell("ln -s absent broken; ln -s loop loop")).isEmpty();
         for (String name : new String[] {"broken", "broken/new", "loop", "loop/new"}) {
