@@ -134,7 +134,7 @@ final class LocalConnection implements DiskRoute {
     private void call(Request<?> request, @Nullable ByteBuf payload) {
         Frame.RequestStart start = request.start();
         var _ =
-                session.call(start, payload)
+                TraceContext.within(request.trace, () -> session.call(start, payload))
                         .handle((result, failure) -> {
                             onResponse(request, result, failure);
                             return null;
@@ -196,7 +196,7 @@ final class LocalConnection implements DiskRoute {
         }
         Request<?> request = waiting.remove();
         ByteBuf payload = begin(request);
-        return () -> TraceContext.within(request.trace, () -> call(request, payload));
+        return () -> call(request, payload);
     }
 
     @Override

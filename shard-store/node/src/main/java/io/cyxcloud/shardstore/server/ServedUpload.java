@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
+import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.shardstore.protocol.Frame;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.SerialExecutor;
@@ -20,9 +21,12 @@ import org.jspecify.annotations.Nullable;
  * ShardReceiver}. Thread-safe: all state is confined to a serial executor.
  */
 final class ServedUpload {
-    /** A WRITE with its piece, or the FINISH. */
+    /** A WRITE with its piece, or the FINISH. Another request's thread may apply it. */
     private record Step(
-            Frame.UploadStep request, @Nullable ShardSlice piece, CompletableFuture<Void> done) {}
+            Frame.UploadStep request,
+            @Nullable ShardSlice piece,
+            @Nullable TraceContext trace,
+            CompletableFuture<Void> done) {}
 
     private final ShardServerContext scope;
     private final PeerIdentity peer;
@@ -52,7 +56,7 @@ final class ServedUpload {
 
     /** Executes a step in its turn. Takes ownership of the piece. */
     CompletableFuture<Void> submit(Frame.UploadStep request, @Nullable ShardSlice piece) {
-        Step step = new Step(request, piece, new CompletableFuture<>());
+        Step step = new Step(request, piece, TraceContext.current(), new CompletableFuture<>());
         serial.execute(() -> accept(step));
         return step.done();
     }
@@ -86,7 +90,7 @@ final class ServedUpload {
             return;
         }
         var _ =
-                call(step)
+                TraceContext.within(step.trace(), () -> call(step))
                         .handle((_, error) -> {
                             if (error == null) {
                                 step.done().complete(null);

@@ -3,6 +3,7 @@ package io.cyxcloud.shardstore.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskId;
@@ -142,6 +143,22 @@ class ShardUploadTest {
             assertThat(join(client.stat(DISK, endpoint, shard(size))).sizeBytes()).isEqualTo(size);
         }
         assertThat(server.connectionCount() == 0).isEqualTo(transport == Transport.AUTO);
+    }
+
+    @Test
+    void aStepThatWaitsForAnotherKeepsItsTrace() throws Exception {
+        var trace = new TraceContext("1".repeat(32), "2".repeat(16));
+        byte[] content = content(BLOCK);
+        ShardUpload upload = client(gatewayTls).open(DISK, endpoint, shard(0), BLOCK);
+        shards.pieceGate = new CompletableFuture<>();
+        CompletableFuture<Void> durable =
+                upload.write(piece(content, 0, BLOCK))
+                        .thenCompose(_ ->
+                                TraceContext.within(
+                                        trace, () -> upload.finish(Blake3.hash(content))));
+        shards.pieceGate.complete(null);
+        join(durable);
+        assertThat(shards.finishTrace).isEqualTo(trace);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
+import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.hash.Blake3;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A shard handler that stores shards on the heap and responds asynchronously, as a disk would. */
 public final class InMemoryShardHandler implements ShardHandler {
@@ -32,6 +34,12 @@ public final class InMemoryShardHandler implements ShardHandler {
 
     /** Puts do not complete until this future does. */
     public volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+
+    /** The pieces of uploads do not complete until this future does. */
+    public volatile CompletableFuture<Void> pieceGate = CompletableFuture.completedFuture(null);
+
+    /** The context in which the last upload was finished. */
+    public volatile @Nullable TraceContext finishTrace;
 
     /** Flips a bit in read data after its checksums are computed. */
     public volatile boolean corrupting;
@@ -65,10 +73,28 @@ public final class InMemoryShardHandler implements ShardHandler {
 
     @Override
     public ShardReceiver open(PeerIdentity from, ShardId id, int lengthBytesMax) {
-        return new BufferedUpload(
-                        lengthBytesMax,
-                        (bytes, blake3) -> put(from, id, ShardSlice.of(bytes, 0), blake3))
-                .asReceiver();
+        ShardReceiver buffered =
+                new BufferedUpload(
+                                lengthBytesMax,
+                                (bytes, blake3) -> put(from, id, ShardSlice.of(bytes, 0), blake3))
+                        .asReceiver();
+        return new ShardReceiver() {
+            @Override
+            public CompletableFuture<Void> write(ShardSlice piece) {
+                return CompletableFuture.allOf(buffered.write(piece), pieceGate);
+            }
+
+            @Override
+            public CompletableFuture<Void> finish(Bytes blake3) {
+                finishTrace = TraceContext.current();
+                return buffered.finish(blake3);
+            }
+
+            @Override
+            public void abort() {
+                buffered.abort();
+            }
+        };
     }
 
     @Override

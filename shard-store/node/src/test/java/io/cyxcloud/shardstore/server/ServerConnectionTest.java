@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DiskId;
@@ -190,12 +191,20 @@ class ServerConnectionTest {
     void piecesAreStoredByOffsetWhateverTheOrderOfTheirData() {
         sendHello();
         Frame finish = new Frame.Finish(3, 7, BLOCK + 5, Blake3.hash(new byte[BLOCK + 5]));
-        assertThat(exchange(write(1, 7, 0, BLOCK), write(2, 7, BLOCK, 5), finish, data(2, 5)))
+        var trace = new Frame.Trace(3, new TraceContext("1".repeat(32), "2".repeat(16)));
+        assertThat(
+                        exchange(
+                                write(1, 7, 0, BLOCK),
+                                write(2, 7, BLOCK, 5),
+                                trace,
+                                finish,
+                                data(2, 5)))
                 .isEmpty();
         assertThat(exchange(data(1, BLOCK)))
                 .containsExactlyInAnyOrder(
                         new Frame.PutOk(1), new Frame.PutOk(2), new Frame.PutOk(3));
         assertThat(shards.shards.get(shard())).hasSize(BLOCK + 5);
+        assertThat(shards.finishTrace).isEqualTo(trace.context());
     }
 
     @Test
