@@ -46,16 +46,17 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Later brokers can leave a transaction open: see docs/internals/decisions.md. -->
     <kafka.version>4.2.2</kafka.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <netty.platform>linux-x86_64</netty.platform>
-    <tcnative.version>2.0.84.Final</tcnative.version>
-    <vertx.version>5.1.6</vertx.version>
+    <tcnative.version>2.0.87.Final</tcnative.version>
+    <vertx.version>5.2.4</vertx.version>
     <avro.version>1.12.2</avro.version>
     <apicurio.version>3.1.7</apicurio.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <flyway.version>13.12.0</flyway.version>
-    <aws.version>2.59.7</aws.version>
+    <flyway.version>13.15.0</flyway.version>
+    <aws.version>2.61.10</aws.version>
     <jmh.version>1.37</jmh.version>
     <!-- Test JVMs are short-lived, so the optimizing compiler would take more time than it saves. A module whose tests
          run SIMD kernels or much cryptography sets test.jit to test.optimized, the launcher's limits for inlining. -->
@@ -79,19 +80,18 @@
     <dependencies>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>6.1.3</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Flyway needs Jackson 3, which shares its annotations with Jackson 2 -->
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></dependency>
-      <!-- the version that the broker uses -->
-      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>2.20.0</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>2.23.1</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- used by tests only; the latest release that resolves -->
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>iam</artifactId><version>2.60.2</version></dependency>
       <!-- S3AsyncClient.crtBuilder needs only this; use the version that the SDK is built with -->
-      <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>0.50.0</version></dependency>
+      <dependency><groupId>software.amazon.awssdk.crt</groupId><artifactId>aws-crt</artifactId><version>0.50.1</version></dependency>
       <!-- Helm and the Kubernetes schemas, for the chart tests -->
-      <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>0.0.15</version></dependency>
-      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>24.0.0</version></dependency>
-      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.68.0</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>0.31.0</version></dependency>
+      <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><version>0.0.21</version></dependency>
+      <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>27.0.1</version></dependency>
+      <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.69.1</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.dynatrace.hash4j</groupId><artifactId>hash4j</artifactId><version>0.32.0</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store-client</artifactId><version>${project.version}</version></dependency>
@@ -124,7 +124,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.25.5</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.26.1</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version></dependency>
@@ -136,7 +136,7 @@
       </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>10.1.3</version></dependency>
+      <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></dependency>
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency>
@@ -153,7 +153,7 @@
         <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version>
       </dependency>
       <dependency>
-        <groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.19</version>
+        <groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -163,19 +163,19 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>software.sava</groupId><artifactId>sava-core</artifactId><version>24.23.3</version></dependency>
-      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.18.0</version></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>1.18.1</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
-      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.13</version></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>${flyway.version}</version></dependency>
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version></dependency>
-      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.17</version></dependency>
-      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.18</version></dependency>
+      <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.1</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
@@ -194,22 +194,27 @@
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin>
-          <artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <artifactId>maven-jar-plugin</artifactId><version>3.5.1</version>
           <!-- Announcement reads the release from the manifest. -->
           <configuration><archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive></configuration>
         </plugin>
-        <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
         <executions><execution><id>rules</id><goals><goal>enforce</goal></goals><configuration><rules>
-          <requireMavenVersion><version>[3.8.0,)</version></requireMavenVersion>
+          <requireMavenVersion>
+            <version>[3.10,)</version><message>Maven 3.10 or later is needed. Run ./mvnw, which downloads it.</message>
+          </requireMavenVersion>
+          <requireJavaVersion>
+            <version>[25,)</version><message>JDK 25 or later is needed. Set JAVA_HOME to it.</message>
+          </requireJavaVersion>
           <banDuplicatePomDependencyVersions/>
           <bannedDependencies><excludes>
             <exclude>io.vertx:*:(,5)</exclude>
@@ -225,16 +230,11 @@
           <parameters>true</parameters>
           <compilerArgs>
             <arg>--add-modules=jdk.incubator.vector</arg>
-            <!-- The -J options apply when Maven runs on an older JDK and forks javac. Otherwise .mvn/jvm.config applies.
-                 Each run is too short to benefit from the optimizing JIT compiler. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-XX:MetaspaceSize=256m</arg>
           </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g</argLine><trimStackTrace>false</trimStackTrace>
           <!-- Tests use file names outside ASCII. -->
@@ -243,7 +243,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+        <artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
         <configuration>
           <argLine>${jvm.flags} ${test.jit} -Dtest.long=${test.long} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
           <environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables>
@@ -261,16 +261,6 @@
       <id>arm64</id>
       <activation><os><arch>aarch64</arch></os></activation>
       <properties><netty.platform>linux-aarch_64</netty.platform></properties>
-    </profile>
-    <profile>
-      <!-- If Maven runs on an older JDK, compile and test with an installed JDK 25. The plugin is not marked thread-safe, but
-           it discovers the JDKs in this parent project, before modules build in parallel; .mvn/jvm.config hides the warning. -->
-      <id>older-jdk</id>
-      <activation><jdk>(,25)</jdk></activation>
-      <build><plugins><plugin>
-        <artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
-        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals><configuration><version>[25,)</version></configuration></execution></executions>
-      </plugin></plugins></build>
     </profile>
     <profile>
       <!-- Runs only the tests tagged "faults": fault suites, and tests that need root or system packages (see .ci/run). -->
@@ -331,7 +321,8 @@
       </build>
     </profile>
     <profile>
-      <!-- Every compiler warning fails the build. Each module lists its libraries for .ci/lint. -->
+      <!-- Every compiler warning fails the build, and so does code that `mvn spotless:apply` would change. Each module
+           lists its libraries for .ci/lint. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>
       <build><plugins><plugin>
@@ -353,14 +344,8 @@
             <outputFile>${project.build.directory}/libraries.txt</outputFile>
           </configuration>
         </execution></executions>
-      </plugin></plugins></build>
-    </profile>
-    <profile>
-      <!-- The formatter needs Maven itself on JDK 25: `JAVA_HOME=<jdk 25> mvn verify` checks, `mvn spotless:apply` formats. -->
-      <id>format</id>
-      <activation><jdk>[25,)</jdk><property><name>!quick</name></property></activation>
-      <build><plugins><plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+      </plugin><plugin>
+        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration><java>
           <includes><include>src/*/java/**/*.java</include></includes>
           <googleJavaFormat><version>2.0.0</version><style>AOSP</style></googleJavaFormat>

@@ -8,12 +8,12 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.52.0</version></dependency>
-    <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>0.14.3</version></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.54.0</version></dependency>
+    <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>0.14.4</version></dependency>
   </dependencies>
 
   <build><plugins><plugin>
-    <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+    <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
     <executions><execution><phase>validate</phase><goals><goal>build-classpath</goal></goals></execution></executions>
     <configuration><outputFile>${project.basedir}/../target/errorprone.txt</outputFile></configuration>
   </plugin></plugins></build>

@@ -78,7 +78,7 @@ final class ExternalKafka implements AutoCloseable {
                 "-q",
                 "-f",
                 pom.toString(),
-                "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                 "-Dmdep.outputFile=" + jars);
         this.classPath = Files.readString(jars);
         String settings =
