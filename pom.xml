@@ -124,7 +124,7 @@
       <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams-test-utils</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>${kafka.version}</version></dependency>
-      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-to-slf4j</artifactId><version>2.26.1</version></dependency>
+      <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-bom</artifactId><version>2.26.1</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-share-coordinator</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-metadata</artifactId><version>${kafka.version}</version></dependency>
@@ -136,6 +136,7 @@
       </dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version></dependency>
+      <!-- Kafka Streams is built with 10.1. Of the methods that it names, only the accessors of two unused options are gone. -->
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></dependency>
       <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>${avro.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
@@ -153,6 +154,7 @@
         <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version>
       </dependency>
       <dependency>
+        <!-- CodeMirror 6 needs a bundler, and the build needs no Node.js -->
         <groupId>org.webjars.npm</groupId><artifactId>codemirror</artifactId><version>5.65.21</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
@@ -330,7 +332,7 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <compilerArgs combine.children="append">
-            <!-- -path: a module without main sources has no target/classes, which a forked javac reports. -->
+            <!-- -path: a module without main sources has no target/classes. -->
             <arg>-Xlint:all,-processing,-serial,-incubating,-classfile,-options,-path</arg>
             <arg>-Werror</arg>
           </compilerArgs>

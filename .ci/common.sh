@@ -22,12 +22,24 @@ install_packages() {
   DEBIAN_FRONTEND=noninteractive nice -n 19 apt-get -qq install -y --no-install-recommends "$@" >/dev/null
 }
 
+# Prints the directory of an environment of clientchecks/conda.py, which it installs first.
+install_conda() { PYTHONPATH=.ci python3 -c "from clientchecks import conda; print(conda.install('$1'))"; }
+
+# Debian's Maven and Node.js are too old, so this may change PATH.
 install_for_build() {
-  local missing=()
-  command -v mvn >/dev/null || missing+=(maven)
+  local missing=() directory
+  command -v python3 >/dev/null || missing+=(python3)
   # Optional for `mvn verify`, whose coder tests cover every coder that is installed.
   ldconfig -p 2>/dev/null | grep 'libisal\.so\.2' >/dev/null || missing+=(libisal2)
   install_packages "${missing[@]}"
+  if [[ $(./cyxcloud --maven) != mvn ]]; then
+    directory=$(./mvnw -B --version | sed -n 's/^Maven home: //p')
+    PATH=$directory/bin:$PATH
+  fi
+  if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+    directory=$(install_conda node)
+    PATH=$directory/bin:$PATH
+  fi
 }
 
 install_for_tests() {
@@ -57,13 +69,11 @@ install_for_tests() {
   fi
   # the S3 clients
   command -v curl >/dev/null || missing+=(curl)
-  command -v python3 >/dev/null || missing+=(python3)
   command -v aws >/dev/null || missing+=(awscli)
   command -v s3cmd >/dev/null || missing+=(s3cmd)
   command -v rclone >/dev/null || missing+=(rclone)
   command -v restic >/dev/null || missing+=(restic)
   command -v s3fs >/dev/null || missing+=(s3fs)
-  command -v npm >/dev/null || missing+=(nodejs npm)
   command -v chromium >/dev/null || missing+=(chromium)
   python3 -c 'import boto3' 2>/dev/null || missing+=(python3-boto3)
   if [[ -n "${CYX_LONG:-}" ]]; then # for the clients over TLS and behind a proxy

@@ -16,6 +16,7 @@ ENVIRONMENTS = {
     "analysts": "python-confluent-kafka=2.13 fastavro httpx attrs cachetools authlib",
     "minio-py": "minio=7.2.20",
     "actionlint": "actionlint=1.7",
+    "node": "nodejs=26",
     "s3-tests": "boto3=1.43 pyyaml munch gevent isodate requests pytz httplib2 lxml pytest"
     " pytest-timeout pytest-xdist",
     "kubernetes": "kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4.2 etcd=3.4",

@@ -34,7 +34,7 @@ export const nameIn = (bucket, {key, prefix = ''}) => `${bucket}/${key ?? prefix
 export async function permissions(actions, names, signal) {
   const asked = [...new Set(actions.flat())];
   const possible = new Map();
-  for (const rest = [...new Set(names)]; rest.length; ) {
+  for (const rest = [...new Set(names)]; rest.length;) {
     const batch = rest.splice(0, NAMES_MAX);
     while (batch.length > 1 && batch.map(encodeURIComponent).join('&names=').length > QUERY_CHARS_MAX)
       rest.push(batch.pop());

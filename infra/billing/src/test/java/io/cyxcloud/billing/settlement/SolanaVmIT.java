@@ -32,7 +32,7 @@ import software.sava.core.accounts.Signer;
 @EnabledIfSystemProperty(
         named = "litesvm.home",
         matches = ".+",
-        disabledReason = "it downloads 46 MB and needs Node.js 20: .ci/long settlement")
+        disabledReason = "it downloads 46 MB and needs Node.js 26: .ci/long settlement")
 class SolanaVmIT {
     private static final String MACHINE = "litesvm@1.6.0";
 
