@@ -111,6 +111,7 @@ final class BucketCalls {
     }
 
     private void simpleSettings() {
+        s3.getBucketDefaultStorageClass(b -> b.bucket(BUCKET));
         s3.getBucketVersioning(b -> b.bucket(BUCKET));
         s3.getBucketRequestPayment(b -> b.bucket(BUCKET));
         put("tagging", "Tagging", "<TagSet>" + TAG + "</TagSet>");

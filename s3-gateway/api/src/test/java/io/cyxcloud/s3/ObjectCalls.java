@@ -13,6 +13,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetPartRequest;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ObjectAttributes;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -148,6 +149,17 @@ final class ObjectCalls {
                                 .partNumber(1)
                                 .overrideConfiguration(with(customerKey)),
                 RequestBody.fromBytes(CONTENT));
+        if (customerKey.isEmpty()) { // GetPart has no members for a customer's key
+            GetPartRequest get =
+                    GetPartRequest.builder()
+                            .bucket(BUCKET)
+                            .key(key)
+                            .uploadId(id)
+                            .partNumber(1)
+                            .build();
+            s3.getPartAsBytes(get.copy(b -> b.checksumMode("ENABLED")));
+            s3.getPartAsBytes(get.copy(b -> b.range("bytes=1-")));
+        }
         Part listed = s3.listParts(b -> b.bucket(BUCKET).key(key).uploadId(id)).parts().getFirst();
         CompletedPart.Builder part = CompletedPart.builder();
         for (SdkField<?> field : part.sdkFields()) { // the number, the ETag and the checksum

@@ -33,18 +33,9 @@ class RequestModelTest {
     private static final List<ApiOperation> IMPLEMENTED =
             S3Api.OPERATIONS.stream().filter(api -> api.handler() != null).toList();
 
-    /**
-     * POST Object and MinIO's extensions are in no SDK. The others are in the JavaScript SDK, but
-     * not yet in Java's.
-     */
+    /** POST Object and MinIO's extensions are in no SDK. */
     private static final Set<String> BEYOND_SDK =
-            Set.of(
-                    "POST Object",
-                    "ListenBucketNotification",
-                    "ListenNotification",
-                    "GetPart",
-                    "GetBucketDefaultStorageClass",
-                    "PutBucketDefaultStorageClass");
+            Set.of("POST Object", "ListenBucketNotification", "ListenNotification");
 
     /** SigV4Test covers these; a probe cannot change them and still be signed. */
     private static final Set<String> SIGNATURE_HEADERS =
