@@ -54,7 +54,7 @@ public final class PartsChecksum {
             }
             values.add(Base64.getDecoder().decode(value));
         }
-        return values;
+        return List.copyOf(values);
     }
 
     /** Returns the CRC of consecutive parts in Base64, given their CRCs and lengths in bytes. */

@@ -121,7 +121,7 @@ final class PartitionScan {
             return entries.map(entry -> String.valueOf(entry.getFileName()))
                     .collect(Collectors.toCollection(TreeSet::new));
         } catch (NoSuchFileException | NotDirectoryException e) {
-            return Set.of();
+            return new TreeSet<>();
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,7 +189,7 @@ public record ReplicaFiles(Path root) implements ReplicaSource {
                 damage.add("%s cannot be read: %s".formatted(partition, e.getMessage()));
             }
         }
-        return damage;
+        return Collections.unmodifiableSet(damage);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.metrics;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +143,6 @@ public final class HealthChecks {
         Map<String, String> problems = new TreeMap<>();
         pending.forEach(
                 (role, result) -> result.join().ifPresent(reason -> problems.put(role, reason)));
-        return problems;
+        return Collections.unmodifiableMap(problems);
     }
 }

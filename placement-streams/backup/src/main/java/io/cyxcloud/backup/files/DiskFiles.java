@@ -273,7 +273,7 @@ public final class DiskFiles implements BackupStore {
             }
         }
         if (!found.isEmpty()) {
-            return found;
+            return List.copyOf(found);
         }
         listing.requireCoverage();
         requireNoneHidden(listing, unreadable, RedundancyScheme::readQuorum);

@@ -520,7 +520,7 @@ public final class ObjectAggregate implements Aggregate<ObjectReply> {
                             settings);
             outputs.add(STREAM_EVENTS.record(new SinkKey(to, key), watermark, at.timestampMs()));
         }
-        return outputs;
+        return List.copyOf(outputs);
     }
 
     /**

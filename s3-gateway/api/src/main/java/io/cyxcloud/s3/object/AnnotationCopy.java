@@ -124,7 +124,7 @@ final class AnnotationCopy {
                 results.forEach(result -> result.cancel(false));
             }
         }
-        return copies;
+        return List.copyOf(copies);
     }
 
     /** A listing has no inline bytes. */

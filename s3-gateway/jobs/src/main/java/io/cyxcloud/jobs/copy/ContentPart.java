@@ -47,7 +47,7 @@ record ContentPart(int number, long offset, long sizeBytes, Map<String, String> 
                             Math.min(partBytes, sizeBytes - offset),
                             Map.of()));
         }
-        return parts;
+        return List.copyOf(parts);
     }
 
     /** Leaves out a composite checksum, which depends on the parts. */
@@ -83,7 +83,7 @@ record ContentPart(int number, long offset, long sizeBytes, Map<String, String> 
             }
             // The last part may be empty.
             if (offset == version.sizeBytes() && !Integer.toString(number + 1).equals(count)) {
-                return parts;
+                return List.copyOf(parts);
             }
             if (size < SIZE_BYTES_MIN) {
                 break;

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -236,11 +237,11 @@ public record RemoteBucket(RawS3Client client, String name, boolean versioned, b
             }
             position = page.next();
             if (position.isEmpty()) {
-                return found;
+                return Collections.unmodifiableMap(found);
             }
             if (listed >= VERSIONS_MAX
                     || Listing.compareUtf8(page.splitKey(), found.lastKey()) > 0) {
-                return found.headMap(page.splitKey(), false);
+                return Collections.unmodifiableMap(found.headMap(page.splitKey(), false));
             }
         }
     }

@@ -37,7 +37,7 @@ public final class LogPlanner {
                         .filter(id -> !log.isLive(id) && !target.contains(id) && !log.isInUse(id))
                         .filter(id -> LogLayout.isUnwanted(log, roster, id))
                         .forEach(id -> steps.add(new LogStep.Unregister(id)));
-        return steps;
+        return List.copyOf(steps);
     }
 
     private static List<LogStep> plan(

@@ -46,7 +46,7 @@ public final class ChunkCheck {
         checkPlacement(location)
                 .ifPresent(detail ->
                         found.add(Finding.ofChunk(FindingKind.MISPLACED, use, chunk, detail)));
-        return found;
+        return List.copyOf(found);
     }
 
     /**

@@ -194,7 +194,7 @@ public final class Placement {
             (layout.limits().admits(disk, chosen) ? within : beyond).add(disk);
         }
         within.addAll(beyond);
-        return within;
+        return List.copyOf(within);
     }
 
     private static List<DiskInfo> ranked(List<DiskInfo> disks, ChunkId chunk) {

@@ -113,7 +113,7 @@ public record Protection(
                     String.join(", ", nodes)
                             + " share one file system: they fail together, and its capacity is counted once.");
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static String sizeText(long bytes) {

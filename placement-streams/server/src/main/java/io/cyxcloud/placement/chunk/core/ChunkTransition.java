@@ -106,7 +106,7 @@ public record ChunkTransition(ChunkRow row, List<ChunkEvent> events) {
             events.add(
                     new ShardsDraining(chunk, health.draining(), health.availableCount(), layout));
         }
-        return events;
+        return List.copyOf(events);
     }
 
     private static boolean hasRetired(ChunkRow row) {

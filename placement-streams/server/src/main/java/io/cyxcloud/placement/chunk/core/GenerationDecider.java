@@ -55,7 +55,7 @@ public final class GenerationDecider {
         }
         var change = new StreamChange(before, StreamFold.withNextDueTime(after, limits));
         decisions.add(ChunkDecision.ofStream(event.chunk(), change));
-        return decisions;
+        return List.copyOf(decisions);
     }
 
     /**

@@ -150,7 +150,7 @@ public final class Sharing {
                 shortest.add(prefix);
             }
         }
-        return shortest;
+        return List.copyOf(shortest);
     }
 
     private static Optional<String> namePrefix(Glob resource) {

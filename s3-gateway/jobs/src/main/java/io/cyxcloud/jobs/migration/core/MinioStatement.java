@@ -98,7 +98,7 @@ final class MinioStatement {
         } else {
             statements.addAll(otherDenials());
         }
-        return statements;
+        return List.copyOf(statements);
     }
 
     /**
