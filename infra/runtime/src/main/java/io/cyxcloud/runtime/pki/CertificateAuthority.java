@@ -287,11 +287,21 @@ public final class CertificateAuthority {
         }
     }
 
-    /** Revokes every certificate ever issued to a subject, and returns the number newly revoked. */
+    /**
+     * Revokes every certificate ever issued to a subject, and returns the number newly revoked.
+     *
+     * @throws OperatorException if the subject never had one
+     */
     public int revoke(PeerIdentity subject) throws IOException {
+        List<IssuedCertificate> held =
+                issued().stream().filter(each -> each.subject().equals(subject)).toList();
+        if (held.isEmpty()) {
+            throw new OperatorException(
+                    "no certificate was issued to " + subject + "; 'cyxcloud pki' lists them");
+        }
         Set<BigInteger> serials =
-                issued().stream()
-                        .filter(each -> each.subject().equals(subject) && !each.revoked())
+                held.stream()
+                        .filter(each -> !each.revoked())
                         .map(IssuedCertificate::serial)
                         .collect(Collectors.toSet());
         if (!serials.isEmpty()) {

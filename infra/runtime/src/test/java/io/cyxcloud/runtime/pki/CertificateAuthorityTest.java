@@ -96,6 +96,8 @@ class CertificateAuthorityTest {
         assertThat(authority.issued()).hasSize(3).noneMatch(IssuedCertificate::revoked);
         assertThat(authority.revoke(DISK)).isEqualTo(2);
         assertThat(authority.revoke(DISK)).isZero();
+        assertThatThrownBy(() -> authority.revoke(new PeerIdentity(PeerRole.ANALYST, "g1")))
+                .hasMessageContaining("no certificate was issued to cyx://analyst/g1");
         assertThat(CertificateAuthority.open(pki, Clock.systemUTC()).issued())
                 .filteredOn(IssuedCertificate::revoked)
                 .hasSize(2)
