@@ -258,6 +258,22 @@ class TransferCommandsIT {
     }
 
     @Test
+    void deletesKeysThatXmlCannotExpress(TestBucketClient objects) {
+        String bucket = objects.name() + "-controls";
+        S3AsyncClient s3 = objects.client();
+        s3.createBucket(b -> b.bucket(bucket)).join();
+        s3.putBucketVersioning(
+                        b -> b.bucket(bucket).versioningConfiguration(v -> v.status("Enabled")))
+                .join();
+        for (String key : List.of("a\u0001b", "a\rb", "a\uFFFFb", "plain")) {
+            s3.putObject(b -> b.bucket(bucket).key(key), AsyncRequestBody.fromString("x")).join();
+        }
+        assertThat(cli("rm", "-r", "s3://" + bucket)).contains("4 deleted");
+        assertThat(cli("ls", "-r", "s3://" + bucket)).isEmpty();
+        assertThat(cli("rb", "--force", "s3://" + bucket)).contains("8 object versions");
+    }
+
+    @Test
     void keepsASourceWhoseCopyLacksAnAttribute(TestBucketClient objects) throws IOException {
         String bucket = objects.name() + "-acl";
         String source = "s3://" + bucket + "/k";

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -45,6 +47,10 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 public final class S3Endpoint implements AutoCloseable {
     /** The most keys that S3 deletes in one request. */
     public static final int DELETE_BATCH_MAX = 1_000;
+
+    /** Keys may have these characters, but XML 1.0 cannot express them. */
+    private static final Pattern NOT_IN_XML =
+            Pattern.compile("[\\x00-\\x1F\\x{FFFE}\\x{FFFF}&&[^\\t\\n\\r]]");
 
     /** A busy endpoint can take long to acknowledge an upload. */
     static final Duration SILENCE_MAX = Duration.ofMinutes(2);
@@ -276,6 +282,23 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     void deleteVersions(String bucket, List<ListedKeyVersion> all, boolean byIds) {
+        List<ListedKeyVersion> batch = new ArrayList<>();
+        for (ListedKeyVersion version : all) {
+            if (NOT_IN_XML.matcher(version.key()).find()) {
+                call(
+                        new Remote(bucket, version.key())
+                                .request("DELETE", byIds ? version.id() : null),
+                        "");
+            } else {
+                batch.add(version);
+            }
+        }
+        if (!batch.isEmpty()) {
+            deleteBatch(bucket, batch, byIds);
+        }
+    }
+
+    private void deleteBatch(String bucket, List<ListedKeyVersion> all, boolean byIds) {
         XmlWriter xml = XmlWriter.document("Delete").text("Quiet", true);
         for (ListedKeyVersion version : all) {
             xml.open("Object").text("Key", version.key());
