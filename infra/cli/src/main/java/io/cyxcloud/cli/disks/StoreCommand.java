@@ -9,6 +9,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.runtime.scratch.ScratchCodec;
@@ -192,11 +193,15 @@ public final class StoreCommand implements Callable<Integer> {
     }
 
     private static void write(ByteBuffer bytes, Path file) throws IOException {
-        try (FileChannel channel = OutputFiles.create(file)) {
+        FileChannel channel = OutputFiles.create(file);
+        try (channel) {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
             channel.force(true);
+        } catch (IOException e) {
+            PinnedFile.delete(file); // A part must not pass for the shard.
+            throw e;
         }
     }
 }
