@@ -5,6 +5,8 @@ import io.cyxcloud.runtime.config.ConfigKey;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.server.machine.ServerSettings;
+import io.cyxcloud.server.roles.RoleKind;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Documents the configuration keys and validates configuration files. */
@@ -22,18 +25,41 @@ import picocli.CommandLine.Spec;
 public final class ConfigCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
 
-    @Option(names = "--check", paramLabel = "FILE", description = "Validate a configuration file.")
+    @Option(
+            names = "--check",
+            paramLabel = "FILE",
+            description =
+                    "Check a server's settings, but not the files, hosts and ports that they name.")
     private @Nullable Path file;
+
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            description = "With --check: check the settings of this separate role instead.")
+    private @Nullable RoleKind role;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Override
     public Integer call() {
-        Terminal.requireAlone(spec, "--check", "--json");
+        Terminal.requireAlone(spec, "--json", "--check", "--role");
+        if (role != null && file == null) {
+            throw new ParameterException(spec.commandLine(), "--role needs --check");
+        }
         if (file != null) {
-            new ConfigLoader().file(file).load();
-            System.out.println(file + " is valid");
+            ConfigLoader settings = new ConfigLoader().file(file);
+            if (role == null) {
+                var _ = ServerSettings.check(settings);
+            } else {
+                role.check(settings.load());
+            }
+            Terminal.print(
+                    spec,
+                    "%s has valid settings for %s"
+                            .formatted(
+                                    file,
+                                    role == null ? "a server" : "the role " + role.command()));
             return 0;
         }
         if (json) {

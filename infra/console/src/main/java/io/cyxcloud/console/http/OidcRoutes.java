@@ -60,22 +60,33 @@ public final class OidcRoutes implements ConsoleExtension, AutoCloseable {
         this.consoleUrl = consoleUrl.replaceFirst("/+$", "");
         this.policiesByGroup = config.oidcPolicies();
         this.tokens = tokens;
-        if (policiesByGroup.isEmpty()) {
+        try {
+            String file = config.oidcClientSecretFile();
+            String secret = file.isEmpty() ? "" : Files.readString(Path.of(file)).strip();
+            this.client = new OidcClient(registration(config, this.consoleUrl, secret));
+        } catch (IOException e) {
+            throw new OperatorException("console.oidcClientSecretFile cannot be read: " + e, e);
+        }
+    }
+
+    /** Throws {@link OperatorException} if the settings are incomplete. Reads no file. */
+    public static void check(CyxConfig.Console config, String consoleUrl) {
+        var _ = registration(config, consoleUrl, "");
+    }
+
+    private static OidcClient.Registration registration(
+            CyxConfig.Console config, String consoleUrl, String secret) {
+        if (config.oidcPolicies().isEmpty()) {
             throw new OperatorException("console.oidcPolicies: map at least one group to a policy");
         }
         try {
-            String file = config.oidcClientSecretFile();
-            this.client =
-                    new OidcClient(
-                            new OidcClient.Registration(
-                                    config.oidcIssuer(),
-                                    config.oidcClientId(),
-                                    file.isEmpty() ? "" : Files.readString(Path.of(file)).strip(),
-                                    this.consoleUrl + "/oidc/callback",
-                                    config.oidcScopes(),
-                                    config.oidcGroupsClaim()));
-        } catch (IOException e) {
-            throw new OperatorException("console.oidcClientSecretFile cannot be read: " + e, e);
+            return new OidcClient.Registration(
+                    config.oidcIssuer(),
+                    config.oidcClientId(),
+                    secret,
+                    consoleUrl + "/oidc/callback",
+                    config.oidcScopes(),
+                    config.oidcGroupsClaim());
         } catch (IllegalArgumentException e) {
             throw new OperatorException(
                     e.getMessage()

@@ -108,6 +108,27 @@ public final class BrokerServer implements AutoCloseable {
         this.reserve = reserve;
     }
 
+    /** Throws {@link OperatorException} if the settings of a separate broker are invalid. */
+    public static void check(CyxConfig.Broker config) {
+        if (!config.clusterId().matches("|[A-Za-z0-9_-]{22}")) {
+            throw new OperatorException(
+                    "broker.clusterId: expected 22 characters of A-Z, a-z, 0-9, _ and -");
+        }
+        if (!config.voters().stream().allMatch(voter -> voter.matches("[0-9]+@.+:[0-9]+"))) {
+            throw new OperatorException("broker.voters: expected id@host:controllerPort");
+        }
+        if (!config.voters().isEmpty()
+                && config.voters().stream()
+                        .noneMatch(voter -> voter.startsWith(config.id() + "@"))) {
+            throw new OperatorException(
+                    "broker.voters: expected an entry for broker.id " + config.id());
+        }
+        if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
+            throw new OperatorException(
+                    "broker.clusterId must be set to the same value on all brokers");
+        }
+    }
+
     /**
      * Starts the broker and returns once it accepts clients. All listeners require mutual TLS, with
      * a certificate of the broker role.
@@ -166,10 +187,7 @@ public final class BrokerServer implements AutoCloseable {
 
     /** Formats the directory atomically. */
     public static void format(CyxConfig.Broker config, Path directory) throws IOException {
-        if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
-            throw new OperatorException(
-                    "broker.clusterId must be set to the same value on all brokers");
-        }
+
         new BrokerDirectory(directory)
                 .formatStatic(
                         config.clusterId().isEmpty() ? newClusterId() : config.clusterId(),

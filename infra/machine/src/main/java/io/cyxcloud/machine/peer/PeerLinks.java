@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Brings the other machines up to date: once at startup and after each change, with retries. A link
  * to a machine that is up to date does nothing. Each link has a virtual thread. Thread-safe.
  */
-final class PeerLinks implements AutoCloseable {
+public final class PeerLinks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
     private static final long RETRY_MS_MIN = 250;
     private static final long RETRY_MS_MAX = 2_000;
@@ -107,7 +107,8 @@ final class PeerLinks implements AutoCloseable {
         return link;
     }
 
-    static URI parse(String seed) {
+    /** Parses a value of {@code --peer}. Throws {@link OperatorException} if it is invalid. */
+    public static URI parse(String seed) {
         try {
             URI uri = new URI("//" + seed).parseServerAuthority();
             if (uri.getHost() == null || !uri.getPath().isEmpty() || uri.getPort() > 65_535) {

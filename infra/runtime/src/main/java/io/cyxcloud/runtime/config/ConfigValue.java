@@ -3,6 +3,7 @@ package io.cyxcloud.runtime.config;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.stream.Collectors;
 /** Parses configuration values into the types of their record components. Pure. */
 public final class ConfigValue {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
+
+    /** Longer times overflow when they are counted in nanoseconds. */
+    private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
     private ConfigValue() {}
 
@@ -42,6 +46,7 @@ public final class ConfigValue {
      * Parses a value.
      *
      * @throws IllegalArgumentException if it is malformed or out of range
+     * @throws DateTimeException if it is a duration that is too long for any key
      */
     static Object parse(RecordComponent component, String text) {
         Class<?> type = component.getType();
@@ -61,13 +66,35 @@ public final class ConfigValue {
                             .collect(Collectors.toMap(one -> one[0].strip(), one -> one[1]));
         }
         Object value = scalar(type, text.strip());
-        Range range = component.getAnnotation(Range.class);
-        if (range != null && value instanceof Number number) {
-            if (number.longValue() < range.min() || number.longValue() > range.max()) {
-                throw new IllegalArgumentException("out of range");
-            }
+        if (value instanceof Duration time && time.compareTo(DURATION_MAX) > 0) {
+            throw new DateTimeException("the longest duration is " + DURATION_MAX.toDays() + "d");
+        }
+        if (!isInRange(component, value)) {
+            throw new IllegalArgumentException("out of range");
         }
         return value;
+    }
+
+    private static boolean isInRange(RecordComponent component, Object value) {
+
+        Range range = component.getAnnotation(Range.class);
+        if (range != null) {
+            return amount(value) >= range.min() && amount(value) <= range.max();
+        }
+        Bounds bounds = component.getAnnotation(Bounds.class);
+        Class<?> type = component.getType();
+        return bounds == null
+                || (amount(value) >= amount(scalar(type, bounds.min()))
+                        && (bounds.max().isEmpty()
+                                || amount(value) <= amount(scalar(type, bounds.max()))));
+    }
+
+    private static long amount(Object value) {
+        return switch (value) {
+            case Duration time -> time.toMillis();
+            case ByteSize size -> size.bytes();
+            default -> ((Number) value).longValue();
+        };
     }
 
     static Object scalar(Class<?> type, String text) {
@@ -94,9 +121,15 @@ public final class ConfigValue {
     /** Describes the values that a component accepts, for error messages and documentation. */
     static String expected(RecordComponent component) {
         Range range = component.getAnnotation(Range.class);
+        Bounds bounds = component.getAnnotation(Bounds.class);
         Class<?> type = component.getType();
         if (range != null) {
             return "an integer, " + range.min() + ".." + range.max();
+        } else if (bounds != null) {
+            return (type == Duration.class ? "a duration such as 10s" : "a size such as 4MiB")
+                    + (bounds.max().isEmpty()
+                            ? ", at least " + bounds.min()
+                            : ", from " + bounds.min() + " to " + bounds.max());
         } else if (type == List.class) {
             return "a list";
         } else if (type == Map.class) {

@@ -86,7 +86,9 @@ public record CyxConfig(
                     @Default("2GiB")
                     @Internal
                     ByteSize transientSize,
-            @Doc("how long startup may go without progress before it fails") @Default("5m")
+            @Doc("how long startup may go without progress before it fails")
+                    @Default("5m")
+                    @Bounds(min = "1ms")
                     Duration waitMax,
             @Doc(
                             "new objects are rejected while a broker's disk has less free space;"
@@ -206,11 +208,14 @@ public record CyxConfig(
             @Doc("new shards are rejected while the file system has less free space")
                     @Default("64MiB")
                     ByteSize freeMin,
-            @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
+            @Doc("scrub period: every shard is read and verified once per period")
+                    @Default("7d")
+                    @Bounds(min = "1s")
                     Duration scrubPeriod,
             @Doc("interval at which the shards on disk are reconciled with metadata")
                     @Default("1d")
                     @Internal
+                    @Bounds(min = "1ms")
                     Duration reconcileEvery) {
         public static final int PORT = 7101;
     }
@@ -242,9 +247,10 @@ public record CyxConfig(
                     ByteSize cache,
             @Doc(
                             "time without heartbeats after which an instance loses its partitions;"
-                                    + " 3s to 30s. Brokers reject values below"
+                                    + " brokers reject values below"
                                     + " group.min.session.timeout.ms")
                     @Default("6s")
+                    @Bounds(min = "3s", max = "30s")
                     Duration sessionTimeout,
             @Doc(
                             "longest stop of the cluster after which log time catches up by itself;"
@@ -262,6 +268,7 @@ public record CyxConfig(
                                     + " use less than 1d only in tests")
                     @Default("1d")
                     @Internal
+                    @Bounds(min = "1ms")
                     Duration lifecycleDay,
             @Doc(
                             "minimum duration of a drain, so that all writers learn of it; use less"
@@ -302,6 +309,7 @@ public record CyxConfig(
                             "maximum bytes per hour that rebalancing moves between one datacenter"
                                     + " and the others")
                     @Default("100GB")
+                    @Bounds(min = "1")
                     ByteSize rebalanceLinkBytesPerHour,
             @Doc("how long all disks must have been unchanged and up before data is re-encoded")
                     @Default("1m")
@@ -474,6 +482,7 @@ public record CyxConfig(
                     int stripesInFlightMax,
             @Doc("objects up to this size are stored in the log until they are packed")
                     @Default("16KiB")
+                    @Bounds(min = "0", max = "64KiB")
                     ByteSize inlineSizeMax,
             @Doc("age at which inline objects are moved into packs and small packs are merged")
                     @Default("10s")
@@ -482,13 +491,17 @@ public record CyxConfig(
             @Doc("how often workers look for objects to pack and for due inventory reports")
                     @Default("15s")
                     @Internal
+                    @Bounds(min = "1ms")
                     Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
                                     + " beyond this limit; 0: from the resource budget")
                     @Default("0")
+                    @Bounds(min = "0", max = "64GiB")
                     ByteSize bytesInFlightMax,
-            @Doc("time within which an upload must be committed; at most 7d") @Default("1d")
+            @Doc("time within which an upload must be committed")
+                    @Default("1d")
+                    @Bounds(min = "1ms", max = "7d")
                     Duration lease,
             @Doc("master key file, whose keys wrap the data keys; init creates it, roles never do")
                     @Default("data/keys/master.key")

@@ -14,6 +14,7 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporterBuilder;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
@@ -48,28 +49,35 @@ public final class Traces implements AutoCloseable {
         if (config.endpoint().isEmpty()) {
             return new Traces(null);
         }
+        return new Traces(
+                SdkTracerProvider.builder()
+                        .setResource(
+                                Resource.create(
+                                        Attributes.of(
+                                                AttributeKey.stringKey("service.name"),
+                                                "cyxcloud")))
+                        .setSampler(
+                                Sampler.parentBased(
+                                        Sampler.traceIdRatioBased(config.perMillion() / MILLION)))
+                        .addSpanProcessor(
+                                BatchSpanProcessor.builder(exporter(config).build())
+                                        .setScheduleDelay(EXPORT_INTERVAL)
+                                        .build())
+                        .build());
+    }
+
+    /** Throws {@link OperatorException} if the collector's URL is invalid. */
+    public static void check(CyxConfig.Traces config) {
+        if (!config.endpoint().isEmpty()) {
+            var _ = exporter(config);
+        }
+    }
+
+    private static OtlpHttpSpanExporterBuilder exporter(CyxConfig.Traces config) {
         try {
-            OtlpHttpSpanExporter exporter =
-                    OtlpHttpSpanExporter.builder()
-                            .setEndpoint(config.endpoint())
-                            .setTimeout(EXPORT_TIMEOUT)
-                            .build();
-            return new Traces(
-                    SdkTracerProvider.builder()
-                            .setResource(
-                                    Resource.create(
-                                            Attributes.of(
-                                                    AttributeKey.stringKey("service.name"),
-                                                    "cyxcloud")))
-                            .setSampler(
-                                    Sampler.parentBased(
-                                            Sampler.traceIdRatioBased(
-                                                    config.perMillion() / MILLION)))
-                            .addSpanProcessor(
-                                    BatchSpanProcessor.builder(exporter)
-                                            .setScheduleDelay(EXPORT_INTERVAL)
-                                            .build())
-                            .build());
+            return OtlpHttpSpanExporter.builder()
+                    .setEndpoint(config.endpoint())
+                    .setTimeout(EXPORT_TIMEOUT);
         } catch (IllegalArgumentException e) {
             throw new OperatorException(
                     "traces.endpoint %s: %s".formatted(config.endpoint(), e.getMessage()), e);

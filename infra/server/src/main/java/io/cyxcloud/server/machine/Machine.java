@@ -123,7 +123,7 @@ public final class Machine implements AutoCloseable {
             Consumer<String> report,
             Consumer<String> onFailure)
             throws IOException {
-        CyxConfig config = options.settings().load();
+        CyxConfig config = ServerSettings.check(options.settings());
         Optional<StartupSetup> setup = StartupSetup.read(config.machine(), options.environment());
         var _ = ServerEnvironment.rootCredentials(options.environment());
         if (!options.resume().isEmpty()) {
@@ -131,13 +131,7 @@ public final class Machine implements AutoCloseable {
         } else if (options.acceptsLoss()) {
             throw new OperatorException("--accept-loss needs --resume");
         }
-        if (config.gateway().port() == 0) {
-            throw new OperatorException("--port: expected 1 to 65535");
-        }
-        if (options.settings().isSet("console.port")
-                && config.console().port() == config.gateway().port()) {
-            throw new OperatorException("the console and S3 need different ports");
-        }
+
         MachineFiles files = MachineFiles.open(options, config, isTool);
         try {
             return new Machine(options, config, files, setup, report, onFailure);

@@ -1,7 +1,6 @@
 package io.cyxcloud.server.machine;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.notification.MinioWebhooks;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
@@ -60,7 +59,7 @@ final class MachinePlan {
         var _ =
                 MinioWebhooks.read(
                         System.getenv(), LoggerFactory.getLogger(MachinePlan.class)::warn);
-        var _ = ConfiguredTargets.of(given); // rejects invalid targets before any role starts
+
         this.base =
                 settings.copy()
                         .set("net.listenAddress", listenHost, ORIGIN)

@@ -14,6 +14,7 @@ import io.cyxcloud.console.http.OidcRoutes;
 import io.cyxcloud.console.http.S3Proxy;
 import io.cyxcloud.console.schemas.http.RegistryRoutes;
 import io.cyxcloud.ingest.keys.SecretCipher;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -23,7 +24,6 @@ import io.cyxcloud.s3.config.GatewayConfig;
 import io.cyxcloud.s3.identity.SessionTokens;
 import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.proxy.ReportedClients;
-import io.cyxcloud.s3.proxy.TrustedProxies;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -33,6 +33,18 @@ import java.util.Optional;
 /** Starts the web console and the admin API. */
 final class ConsoleRole {
     private ConsoleRole() {}
+
+    static void check(CyxConfig config) {
+        var _ = GatewayRole.tls(config.gateway());
+        var _ = GatewayRole.regions(config);
+        var _ = GatewayRole.proxies(config.gateway());
+        var _ = ConsoleSection.gateway(config);
+        var _ = ConsoleSection.publicEndpoint(config, null);
+        var _ = ConfiguredTargets.of(config);
+        if (!config.console().oidcIssuer().isEmpty()) {
+            OidcRoutes.check(config.console(), config.gateway().console());
+        }
+    }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
@@ -52,7 +64,6 @@ final class ConsoleRole {
             SecretCipher secrets = new SecretCipher(context.keys(config));
             UserCredentials credentials = cluster.shared(UserCredentials.class, cluster::users);
             GatewayConfig.Tls tls = GatewayRole.tls(config.gateway());
-            var _ = ConsoleSection.publicEndpoint(config, null); // rejects an invalid setting now
 
             List<ConsoleExtension> extensions = new ArrayList<>();
             extensions.add(
@@ -79,9 +90,7 @@ final class ConsoleRole {
                             new Authenticator(
                                     credentials,
                                     GatewayRole.regions(config),
-                                    TrustedProxies.parse(
-                                            config.gateway().trustedProxies(),
-                                            config.gateway().proxyHeaders()),
+                                    GatewayRole.proxies(config.gateway()),
                                     InstantSource.system()),
                             AdminService.of(cluster),
                             extensions));

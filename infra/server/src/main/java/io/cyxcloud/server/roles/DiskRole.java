@@ -41,6 +41,15 @@ import java.util.function.BooleanSupplier;
 public final class DiskRole {
     private DiskRole() {}
 
+    static void check(CyxConfig config) {
+        var _ = Setting.parse("disk.id", () -> new DiskId(config.disk().id()));
+        if (DiskName.isOfServer(config.disk().id())) {
+            throw new OperatorException(
+                    "disk.id: names such as m1 and m1-d1 are reserved for servers");
+        }
+        var _ = relays(config.disk());
+    }
+
     /**
      * Starts the node of a server's disk, whose label vouches for the directory.
      *
@@ -74,10 +83,6 @@ public final class DiskRole {
     /** Starts a separately run node. */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        if (DiskName.isOfServer(config.disk().id())) {
-            throw new OperatorException(
-                    "disk.id: names such as m1 and m1-d1 are reserved for servers");
-        }
         List<Path> directories = config.diskDirs();
         directories.forEach(DirectoryTree::requireUsableName);
         directories.forEach(DataFormat::requireReadable);
@@ -164,11 +169,8 @@ public final class DiskRole {
     }
 
     private static List<DiskEndpoint> relays(CyxConfig.Disk node) {
-        try {
-            return node.relays().stream().map(DiskEndpoint::parse).toList();
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("disk.relays: " + e.getMessage(), e);
-        }
+        return Setting.parse(
+                "disk.relays", () -> node.relays().stream().map(DiskEndpoint::parse).toList());
     }
 
     /** Returns why the node is not ready. A degraded node is ready, unless it needs a restart. */

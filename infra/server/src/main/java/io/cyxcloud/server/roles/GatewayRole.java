@@ -97,6 +97,16 @@ final class GatewayRole {
 
     private GatewayRole() {}
 
+    static void check(CyxConfig config) {
+        var _ = ConsoleSection.localGateway(config, config.gateway().port());
+        var _ = ingest(config.ingest());
+        var _ = gateway(config, RootCredentials.random());
+        var _ = webIdentities(config.gateway());
+        var _ =
+                Setting.parse(
+                        "gateway.console", () -> Probes.validConsole(config.gateway().console()));
+    }
+
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
         // A process with many roles needs the compilers for its startup, and decides when to warm
         // up.
@@ -292,22 +302,18 @@ final class GatewayRole {
                 new HealthChecks.Check(() ->
                         health.problemNow(HealthChecks.NETWORK)
                                 .or(() -> readinessProblem(metadata)));
-        try {
-            return new Probes(
-                    () -> CompletableFuture.completedFuture(health.isAlive()),
-                    () -> readable.run().thenApply(Optional::isEmpty),
-                    () ->
-                            health.problemNow(HealthChecks.NETWORK)
-                                            .or(() -> health.problemNow(HealthChecks.REJOIN))
-                                            .or(() -> health.problemNow(HealthChecks.SETUP))
-                                            .isPresent()
-                                    ? CompletableFuture.completedFuture(false)
-                                    : health.check(RoleKind.GATEWAY.command())
-                                            .thenApply(Optional::isEmpty),
-                    config.gateway().console());
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("gateway.console: " + e.getMessage(), e);
-        }
+        return new Probes(
+                () -> CompletableFuture.completedFuture(health.isAlive()),
+                () -> readable.run().thenApply(Optional::isEmpty),
+                () ->
+                        health.problemNow(HealthChecks.NETWORK)
+                                        .or(() -> health.problemNow(HealthChecks.REJOIN))
+                                        .or(() -> health.problemNow(HealthChecks.SETUP))
+                                        .isPresent()
+                                ? CompletableFuture.completedFuture(false)
+                                : health.check(RoleKind.GATEWAY.command())
+                                        .thenApply(Optional::isEmpty),
+                config.gateway().console());
     }
 
     /** Adds the request id to the MDC of the request's thread when logs are JSON. */
@@ -459,8 +465,7 @@ final class GatewayRole {
                 (int) Math.min(config.gateway().keepAliveAfter().toMillis(), Integer.MAX_VALUE),
                 defaults.shutdownTimeoutMs(),
                 tls(config.gateway()),
-                TrustedProxies.parse(
-                        config.gateway().trustedProxies(), config.gateway().proxyHeaders()),
+                proxies(config.gateway()),
                 config.gateway().customerKeysInClear(),
                 config.metadata().lifecycleDay().toMillis(),
                 ConfiguredTargets.of(config).keySet(),
@@ -468,29 +473,34 @@ final class GatewayRole {
     }
 
     static Regions regions(CyxConfig config) {
-        return new Regions(
-                config.gateway().region(),
-                RegionSection.datacenters(config.cluster()),
-                config.gateway().strictRegion());
+        return Setting.parse(
+                "gateway.region or cluster.regions",
+                () ->
+                        new Regions(
+                                config.gateway().region(),
+                                RegionSection.datacenters(config.cluster()),
+                                config.gateway().strictRegion()));
+    }
+
+    static TrustedProxies proxies(CyxConfig.Gateway config) {
+        try {
+            return TrustedProxies.parse(config.trustedProxies(), config.proxyHeaders());
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException(String.valueOf(e.getMessage()), e); // It names the key.
+        }
     }
 
     static StorageClasses classes(CyxConfig config) {
-        try {
-            return StorageClasses.of(config.gateway().storageClasses());
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("gateway.storageClasses: " + e.getMessage(), e);
-        }
+        return Setting.parse(
+                "gateway.storageClasses",
+                () -> StorageClasses.of(config.gateway().storageClasses()));
     }
 
     private static WebIdentities webIdentities(CyxConfig.Gateway config) {
         Map<String, List<String>> audiences = new TreeMap<>();
         config.tokenIssuers()
                 .forEach((url, text) -> audiences.put(url, List.of(text.strip().split("\\s+"))));
-        try {
-            return new WebIdentities(audiences);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("gateway.tokenIssuers: " + e.getMessage(), e);
-        }
+        return Setting.parse("gateway.tokenIssuers", () -> new WebIdentities(audiences));
     }
 
     static GatewayConfig.@Nullable Tls tls(CyxConfig.Gateway config) {
@@ -508,7 +518,7 @@ final class GatewayRole {
     private static Ownership ownership(String name) {
         Ownership ownership = Ownership.of(name);
         if (ownership == null) {
-            throw new IllegalArgumentException(
+            throw new OperatorException(
                     "gateway.ownership %s: expected BucketOwnerEnforced, BucketOwnerPreferred or"
                                     .formatted(name)
                             + " ObjectWriter");
@@ -518,26 +528,27 @@ final class GatewayRole {
 
     private static ChunkSizing chunkSizing(CyxConfig.Ingest config) {
         return config.chunkSize().bytes() > 0
-                ? new ChunkSizing.Fixed(config.chunkSize().toInt())
+                ? Setting.parse(
+                        "ingest.chunkSize", () -> new ChunkSizing.Fixed(config.chunkSize().toInt()))
                 : ChunkSizing.Adaptive.DEFAULT;
     }
 
     static IngestConfig ingest(CyxConfig.Ingest config) {
         IngestConfig defaults = IngestConfig.DEFAULT;
-        try {
-            return new IngestConfig(
-                    chunkSizing(config),
-                    config.inlineSizeMax().toInt(),
-                    ResourceBudget.ofProcess().bytesInFlightMax(config),
-                    config.stripesInFlightMax(),
-                    ResourceBudget.ofProcess().cores(),
-                    defaults.admissionTimeoutMs(),
-                    defaults.hedgeDelayMinMs(),
-                    defaults.hedgeDelayMaxMs(),
-                    config.lease().toMillis(),
-                    defaults.stallGraceMs());
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new OperatorException("ingest: " + e.getMessage(), e);
-        }
+        // The other keys of the section have bounds, or a message of their own.
+        return Setting.parse(
+                "ingest.bytesInFlightMax",
+                () ->
+                        new IngestConfig(
+                                chunkSizing(config),
+                                config.inlineSizeMax().toInt(),
+                                ResourceBudget.ofProcess().bytesInFlightMax(config),
+                                config.stripesInFlightMax(),
+                                ResourceBudget.ofProcess().cores(),
+                                defaults.admissionTimeoutMs(),
+                                defaults.hedgeDelayMinMs(),
+                                defaults.hedgeDelayMaxMs(),
+                                config.lease().toMillis(),
+                                defaults.stallGraceMs()));
     }
 }

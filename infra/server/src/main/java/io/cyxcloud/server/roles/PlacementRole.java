@@ -30,7 +30,6 @@ import io.cyxcloud.runtime.config.sections.RegionSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerDisk;
 import io.cyxcloud.runtime.log.RetentionBackstop;
 import io.cyxcloud.runtime.process.DirectoryTree;
@@ -44,6 +43,11 @@ import java.util.function.Supplier;
 /** Starts a metadata (placement) instance. */
 final class PlacementRole {
     private PlacementRole() {}
+
+    static void check(CyxConfig config) {
+        var _ = rules(config);
+        var _ = ResourceBudget.ofProcess().metadataCacheBytes(config.metadata());
+    }
 
     private static PlacementRules rules(CyxConfig config) {
         MembershipLimits membership =
@@ -61,17 +65,13 @@ final class PlacementRole {
     }
 
     private static GroupConfig group(CyxConfig config, boolean standbyFirst) {
-        try {
-            return new GroupConfig(
-                    config.metadata().standbys(),
-                    config.machine().rack(),
-                    config.metadata().sessionTimeout(),
-                    config.kafka().replicationFactor(),
-                    ResourceBudget.ofProcess().streamThreads(config.metadata()),
-                    standbyFirst);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("metadata: " + e.getMessage(), e);
-        }
+        return new GroupConfig(
+                config.metadata().standbys(),
+                config.machine().rack(),
+                config.metadata().sessionTimeout(),
+                config.kafka().replicationFactor(),
+                ResourceBudget.ofProcess().streamThreads(config.metadata()),
+                standbyFirst);
     }
 
     private static void startCheckpoints(

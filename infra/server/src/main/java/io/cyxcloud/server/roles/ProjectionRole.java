@@ -39,12 +39,16 @@ public final class ProjectionRole {
         }
     }
 
-    /** Validates the {@code projection} configuration section and reads its password file. */
-    public static ProjectionConfig projectionConfig(CyxConfig.Projection config) {
+    static void check(CyxConfig.Projection config) {
         if (!config.jdbcUrl().startsWith("jdbc:postgresql:")) {
             throw new OperatorException(
                     "projection.jdbcUrl: expected jdbc:postgresql://HOST:PORT/NAME");
         }
+    }
+
+    /** Validates the {@code projection} configuration section and reads its password file. */
+    public static ProjectionConfig projectionConfig(CyxConfig.Projection config) {
+        check(config);
         String password = "";
         if (!config.passwordFile().isEmpty()) {
             try {

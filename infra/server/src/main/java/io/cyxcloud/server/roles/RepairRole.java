@@ -16,7 +16,6 @@ import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.NetSection;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.wiring.InterruptedWrites;
 import io.cyxcloud.runtime.wiring.PlacedChunkDirectory;
@@ -31,23 +30,19 @@ final class RepairRole {
     private RepairRole() {}
 
     private static RepairConfig repairConfig(CyxConfig.Repair config, Path directory) {
-        try {
-            return RepairConfig.of(
-                            directory,
-                            RepairLimits.of(config.grace().toMillis()),
-                            RepairBudget.of(config.inFlightMax()),
-                            BalanceLimits.of(
-                                    BalanceLimits.DEFAULT.skewBegin(),
-                                    config.rebalanceBytesPerHour().bytes(),
-                                    config.rebalanceLinkBytesPerHour().bytes()),
-                            new ReencodeLimits(
-                                    config.reencodeAfter().toMillis(),
-                                    config.reencodeBytesPerHour().bytes(),
-                                    config.reencodeKeepOld().toMillis()))
-                    .scaledBy(ResourceBudget.ofProcess().scale());
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("repair: " + e.getMessage(), e);
-        }
+        return RepairConfig.of(
+                        directory,
+                        RepairLimits.of(config.grace().toMillis()),
+                        RepairBudget.of(config.inFlightMax()),
+                        BalanceLimits.of(
+                                BalanceLimits.DEFAULT.skewBegin(),
+                                config.rebalanceBytesPerHour().bytes(),
+                                config.rebalanceLinkBytesPerHour().bytes()),
+                        new ReencodeLimits(
+                                config.reencodeAfter().toMillis(),
+                                config.reencodeBytesPerHour().bytes(),
+                                config.reencodeKeepOld().toMillis()))
+                .scaledBy(ResourceBudget.ofProcess().scale());
     }
 
     /** Returns the throttle that the background work of this process shares. */

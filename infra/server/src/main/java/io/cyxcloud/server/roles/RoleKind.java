@@ -1,15 +1,19 @@
 package io.cyxcloud.server.roles;
 
+import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
+import io.cyxcloud.runtime.config.sections.SchemaSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
+import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.log.Readers;
 import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
+import io.cyxcloud.runtime.trace.Traces;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
@@ -59,11 +63,40 @@ public enum RoleKind {
     }
 
     /**
+     * Checks the settings that the role reads, but not the files, hosts and ports that they name.
+     *
+     * @throws OperatorException if one is invalid
+     */
+    public void check(CyxConfig config) {
+        var _ =
+                Setting.parse(
+                        "schema.registry.url", () -> SchemaSection.registryUrl(config.schema()));
+        var _ = Setting.parse("metadata.query", () -> ProcessContext.instances(config));
+        for (String broker : config.kafka().bootstrapServers().split(",", -1)) {
+            var _ =
+                    Setting.parse(
+                            "kafka.bootstrapServers", () -> DiskEndpoint.parse(broker.strip()));
+        }
+        Traces.check(config.traces());
+        switch (this) {
+            case BROKER -> BrokerServer.check(config.broker());
+            case METADATA -> PlacementRole.check(config);
+            case DISK -> DiskRole.check(config);
+            case GATEWAY -> GatewayRole.check(config);
+            case WORKER -> WorkerRole.check(config);
+            case CONSOLE -> ConsoleRole.check(config);
+            case PROJECTION -> ProjectionRole.check(config.projection());
+            case RELAY, REPAIR -> {} // The types and bounds of their keys suffice.
+        }
+    }
+
+    /**
      * Starts the role as the only one in this process. Close the result to stop it.
      *
      * @param onFailure receives the reason if the role stops unexpectedly
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
+        check(config);
         // Not a static field: commands load this class before they choose the log destination.
         Logger log = LoggerFactory.getLogger(RoleKind.class);
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), log::info);

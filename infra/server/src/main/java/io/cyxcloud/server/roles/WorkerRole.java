@@ -12,6 +12,7 @@ import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.jobs.inventory.InventoryDelivery;
 import io.cyxcloud.jobs.migration.MigrationJob;
 import io.cyxcloud.jobs.migration.RemoteStore;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.packing.BackgroundPacker;
 import io.cyxcloud.jobs.packing.PackerConfig;
 import io.cyxcloud.jobs.replication.ReplicationJob;
@@ -28,7 +29,6 @@ import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.runtime.config.sections.TlsSection;
 import io.cyxcloud.runtime.context.CloseableStack;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.s3.protocol.core.Regions;
 import io.cyxcloud.s3.protocol.core.StorageClasses;
 import io.cyxcloud.server.metrics.JobMeters;
@@ -62,10 +62,16 @@ final class WorkerRole {
 
     private WorkerRole() {}
 
+    static void check(CyxConfig config) {
+        var _ = ConsoleSection.gateway(config);
+        var _ = GatewayRole.ingest(config.ingest());
+        var _ = packer(config);
+        var _ = ConfiguredTargets.of(config);
+    }
+
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-        // Rejects invalid settings now, not in the first job.
-        var _ = ConsoleSection.gateway(config);
+
         CloseableStack parts = new CloseableStack();
         try {
             AdminCluster cluster = parts.add(AdminCluster.serving(config, context));
@@ -167,21 +173,17 @@ final class WorkerRole {
         Regions regions = GatewayRole.regions(config);
         StorageClasses classes = GatewayRole.classes(config);
         int packBytes = PackerConfig.packBytes(ResourceBudget.ofProcess().bytesInFlightMax(ingest));
-        try {
-            return new PackerConfig(
-                    ingest.packAfter(),
-                    ingest.packEvery(),
-                    config.log().retention().dividedBy(2),
-                    Duration.ofMillis(
-                            Math.max(
-                                    config.metadata().lifecycleDay().toMillis() / 24,
-                                    TRANSITION_PAUSE_MS_MIN)),
-                    packBytes,
-                    regions,
-                    classes);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException("ingest: " + e.getMessage(), e);
-        }
+        return new PackerConfig(
+                ingest.packAfter(),
+                ingest.packEvery(),
+                config.log().retention().dividedBy(2),
+                Duration.ofMillis(
+                        Math.max(
+                                config.metadata().lifecycleDay().toMillis() / 24,
+                                TRANSITION_PAUSE_MS_MIN)),
+                packBytes,
+                regions,
+                classes);
     }
 
     /**

@@ -41,7 +41,7 @@ final class WorkerStorage implements AutoCloseable {
     WorkerStorage(CyxConfig config, ProcessContext context) throws IOException {
         this.config = config;
         this.context = context;
-        var _ = GatewayRole.ingest(config.ingest()); // rejects invalid settings now
+
         RootCredentials root = RootCredentials.read(config.gateway().credentials());
         this.credentials =
                 new UserCredentials(

@@ -8,9 +8,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.placement.checkpoint.core.CheckpointSchedule;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.runtime.config.LogConfig;
-import io.cyxcloud.runtime.error.OperatorException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -36,23 +34,6 @@ public record CheckpointContext(
         LiveRows liveRows,
         Predicate<ImageCut> isOwn,
         LongConsumer written) {
-    /**
-     * Checks the settings.
-     *
-     * @throws OperatorException if one of them is zero
-     */
-    public CheckpointContext {
-        Map.of(
-                        "log.backupEvery", config.backupEvery().toMillis(),
-                        "log.checkpointEvery", config.checkpointEvery().toMillis(),
-                        "log.retentionSize", config.retentionSize().bytes())
-                .forEach((name, value) -> {
-                    if (value <= 0) {
-                        throw new OperatorException(name + ": expected more than 0");
-                    }
-                });
-    }
-
     CheckpointSchedule schedule() {
         return CheckpointSchedule.of(
                 config.checkpointEvery().toMillis(),

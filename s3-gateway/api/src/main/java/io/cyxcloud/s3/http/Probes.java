@@ -30,9 +30,15 @@ public record Probes(Probe isAlive, Probe isReadable, Probe isReady, String cons
     public static final Probes NONE = new Probes(Probe.PASSING, Probe.PASSING, Probe.PASSING, "");
 
     public Probes {
+        console = validConsole(console);
+    }
+
+    /** Returns its argument, or throws {@link IllegalArgumentException} if it is no console. */
+    public static String validConsole(String console) {
         if (!console.matches("|[1-9][0-9]{0,4}|https?://[!-~]+")) {
             throw new IllegalArgumentException(
                     "expected a port or an http:// or https:// URL, but got '" + console + "'");
         }
+        return console;
     }
 }

@@ -17,13 +17,8 @@ public final class PlacementSection {
         long unplacedMs = config.metadata().unplacedRetention().toMillis();
         if (unplacedMs <= config.ingest().lease().toMillis()) {
             throw new OperatorException(
-                    "ingest.lease: expected at most 7d, and less than metadata.unplacedRetention");
+                    "metadata.unplacedRetention: expected more than ingest.lease");
         }
-        try {
-            return new FoldSettings(config.history().window().toMillis(), unplacedMs);
-        } catch (IllegalArgumentException e) {
-            throw new OperatorException(
-                    "history.window or metadata.unplacedRetention: " + e.getMessage(), e);
-        }
+        return new FoldSettings(config.history().window().toMillis(), unplacedMs);
     }
 }

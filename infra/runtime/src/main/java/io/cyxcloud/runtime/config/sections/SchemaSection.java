@@ -68,6 +68,11 @@ public final class SchemaSection {
     }
 
     private static Optional<SchemaRegistry> registry(CyxConfig.Schema config) {
+        return registryUrl(config).map(SchemaRegistry::new);
+    }
+
+    /** Returns the registry's URL, if any. Throws {@link OperatorException} if it is invalid. */
+    public static Optional<URI> registryUrl(CyxConfig.Schema config) {
         String url = config.registry().url();
         if (url.isEmpty()) {
             return Optional.empty();
@@ -75,7 +80,7 @@ public final class SchemaSection {
         if (!url.matches("https?://[^/]+.*")) {
             throw new OperatorException("schema.registry.url: expected http://HOST:PORT");
         }
-        return Optional.of(new SchemaRegistry(URI.create(url)));
+        return Optional.of(URI.create(url));
     }
 
     /**
