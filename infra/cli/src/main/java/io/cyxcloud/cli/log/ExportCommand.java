@@ -20,11 +20,13 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Copies the event log to another system. */
@@ -67,6 +69,14 @@ public final class ExportCommand implements Callable<Integer> {
                             + " disaster (default: ${DEFAULT-VALUE}).")
     private int everySeconds;
 
+    @Option(
+            names = "--verify-every",
+            paramLabel = "SECONDS",
+            defaultValue = "3600",
+            description =
+                    "Interval at which --follow reads the whole export back, and repairs it (default: ${DEFAULT-VALUE}).")
+    private int verifySeconds;
+
     @Option(names = "--json", description = "Print each step as JSON.")
     private boolean json;
 
@@ -74,6 +84,10 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (everySeconds < 1 || verifySeconds < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--every and --verify-every must be at least 1");
+        }
         CyxConfig config = broker.awaitCluster("log");
         BackupStore target = ArchiveLocation.open(location, config, true);
         try (DiskBackup cluster = DiskBackup.ofCluster(config);
@@ -94,7 +108,10 @@ public final class ExportCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns when the export is complete, or the log has a new generation. */
+    /**
+     * Returns when the export is complete, the log has a new generation, or it is time for a new
+     * session, which reads the export back.
+     */
     private void export(CyxConfig config, BackupStore cluster, BackupStore target)
             throws IOException, InterruptedException {
         try (ExportSession session =
@@ -107,9 +124,10 @@ public final class ExportCommand implements Callable<Integer> {
             if (!advance(session, false) && !follow && !json) {
                 Terminal.print(spec, "nothing new since the last export");
             }
+            long dueNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(verifySeconds);
             while (follow && !spec.commandLine().getOut().checkError()) {
                 Thread.sleep(Duration.ofSeconds(everySeconds));
-                if (!session.isCurrent()) {
+                if (!session.isCurrent() || System.nanoTime() - dueNs >= 0) {
                     return;
                 }
                 var _ = advance(session, true);

@@ -37,11 +37,13 @@ import io.cyxcloud.tools.transfer.S3Bucket;
 import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,39 @@ class LogExportIT {
                     .hasMessageContaining("can only be restored into new brokers");
             checkFollowMode(bucket);
         }
+    }
+
+    @Test
+    void aFollowerNoticesDamageToFilesThatItWroteEarlier() throws Exception {
+        Path to = directory.resolve("damaged");
+        StringWriter output = new StringWriter();
+        Thread export = follow(to, output, "--verify-every=1");
+        try {
+            await().atMost(STEP_TIMEOUT).until(() -> completeStepCount(output) >= 1);
+            try (Stream<Path> files = Files.walk(to)) {
+                for (Path file : files.filter(one -> one.toString().endsWith(".avro")).toList()) {
+                    Files.write(file, new byte[1]);
+                }
+            }
+            int before = output.getBuffer().length();
+            // It repairs the export if the cluster has a checkpoint, and asks for one otherwise.
+            await().atMost(STEP_TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(output.toString().substring(before))
+                                    .containsAnyOf(
+                                            "copying checkpoint", "No checkpoint can be copied"));
+        } finally {
+            export.interrupt();
+            assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
+        }
+    }
+
+    private Thread follow(Path to, StringWriter output, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("log", "export", "--follow", "--every=1"));
+        arguments.addAll(List.of("--to=" + to, "--data=" + cluster.directory()));
+        arguments.addAll(List.of(options));
+        return Thread.ofPlatform()
+                .start(() -> Commands.run(output, arguments.toArray(String[]::new)));
     }
 
     @Test
@@ -205,18 +240,7 @@ class LogExportIT {
     /** Runs {@code log export --follow} until it is interrupted, as by Ctrl-C. */
     private void checkFollowMode(S3Bucket bucket) throws IOException, InterruptedException {
         StringWriter output = new StringWriter();
-        String[] follow = {
-            "log",
-            "export",
-            "--to",
-            directory.resolve("followed").toString(),
-            "--follow",
-            "--every",
-            "1",
-            "--data",
-            cluster.directory().toString()
-        };
-        Thread export = Thread.ofPlatform().start(() -> Commands.run(output, follow));
+        Thread export = follow(directory.resolve("followed"), output);
         try {
             await().atMost(STEP_TIMEOUT).until(() -> completeStepCount(output) >= 1);
             bucket.put("written", new byte[1]);

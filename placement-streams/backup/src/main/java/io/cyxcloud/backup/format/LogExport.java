@@ -271,7 +271,9 @@ public final class LogExport implements AutoCloseable {
         Link added = chain.add(manifest);
         // Steps are deleted oldest first, so a number that was used before has no predecessor.
         if (before != null && !chain.exists(before.manifest().number())) {
-            throw new OperatorException(archive + ": another writer has continued the chain");
+            throw new OperatorException(
+                    archive
+                            + ": the previous step is gone; it was deleted, or another writer has continued the chain");
         }
         last = added;
         nextNumber++;
