@@ -187,7 +187,6 @@ public final class BrokerServer implements AutoCloseable {
 
     /** Formats the directory atomically. */
     public static void format(CyxConfig.Broker config, Path directory) throws IOException {
-
         new BrokerDirectory(directory)
                 .formatStatic(
                         config.clusterId().isEmpty() ? newClusterId() : config.clusterId(),

@@ -76,7 +76,6 @@ public final class ConfigValue {
     }
 
     private static boolean isInRange(RecordComponent component, Object value) {
-
         Range range = component.getAnnotation(Range.class);
         if (range != null) {
             return amount(value) >= range.min() && amount(value) <= range.max();

@@ -131,7 +131,6 @@ public final class Machine implements AutoCloseable {
         } else if (options.acceptsLoss()) {
             throw new OperatorException("--accept-loss needs --resume");
         }
-
         MachineFiles files = MachineFiles.open(options, config, isTool);
         try {
             return new Machine(options, config, files, setup, report, onFailure);

@@ -59,7 +59,6 @@ final class MachinePlan {
         var _ =
                 MinioWebhooks.read(
                         System.getenv(), LoggerFactory.getLogger(MachinePlan.class)::warn);
-
         this.base =
                 settings.copy()
                         .set("net.listenAddress", listenHost, ORIGIN)

@@ -71,7 +71,6 @@ final class WorkerRole {
 
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws IOException, InterruptedException {
-
         CloseableStack parts = new CloseableStack();
         try {
             AdminCluster cluster = parts.add(AdminCluster.serving(config, context));

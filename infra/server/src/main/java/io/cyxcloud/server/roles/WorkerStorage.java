@@ -41,7 +41,6 @@ final class WorkerStorage implements AutoCloseable {
     WorkerStorage(CyxConfig config, ProcessContext context) throws IOException {
         this.config = config;
         this.context = context;
-
         RootCredentials root = RootCredentials.read(config.gateway().credentials());
         this.credentials =
                 new UserCredentials(
