@@ -161,23 +161,29 @@ record DeclaredIdentities(Map<String, String> policies, List<Holder> groups, Lis
         }
         PolicyApi.Holder api = PolicyApi.of(kind);
         String subject = kind.name().toLowerCase(Locale.ROOT) + " " + holder.name;
-        List<String> held =
-                !exists
-                        ? List.of()
-                        : plan
-                                .admin
-                                .call(api.list(), new UserApi.Name(holder.name))
-                                .policies()
-                                .stream()
-                                .filter(PolicyApi.HeldPolicy::managed)
-                                .map(PolicyApi.HeldPolicy::policy)
-                                .toList();
+        List<String> held = new ArrayList<>();
+        List<String> inline = new ArrayList<>();
+        if (exists) {
+            plan.admin
+                    .call(api.list(), new UserApi.Name(holder.name))
+                    .policies()
+                    .forEach(one -> (one.managed() ? held : inline).add(one.policy()));
+        }
+        // Deleting one would lose its only copy, and ignoring it would leave its access in place.
+        for (String name : inline) {
+            plan.require(
+                    names.contains(name),
+                    holder.location,
+                    "%s also has the inline policy %s; list it to keep it, or delete it with 'cyxcloud user policy detach --inline'"
+                            .formatted(subject, name));
+        }
         List<String> wanted = new ArrayList<>();
         for (String name : names) {
-            wanted.addAll(
-                    held.contains(name) || policies.containsKey(name)
-                            ? List.of(name)
-                            : resolve(plan, name, holder.location));
+            if (held.contains(name) || policies.containsKey(name)) {
+                wanted.add(name);
+            } else if (!inline.contains(name)) {
+                wanted.addAll(resolve(plan, name, holder.location));
+            }
         }
         for (String name : without(wanted, held)) {
             plan.add(

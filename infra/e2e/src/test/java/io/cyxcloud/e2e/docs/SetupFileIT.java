@@ -128,6 +128,24 @@ class SetupFileIT {
     }
 
     @Test
+    void anInlinePolicyIsNeitherDeletedNorKeptSilently() throws IOException {
+        Path document =
+                Files.writeString(
+                        file.resolveSibling("all.json"),
+                        """
+                        {"Statement": {"Effect": "Allow", "Action": "s3:*", "Resource": "*"}}
+                        """);
+        String name = objects.name();
+        apply(0, "{users: {NAME: {}}, groups: {NAME: {}}}");
+        command("user policy attach %s own --inline %s".formatted(name, document));
+        command("user policy attach %s shared --group --inline %s".formatted(name, document));
+        String lists = "{users: {NAME: {policies: [%s]}}, groups: {NAME: {policies: [%s]}}}";
+        assertThat(apply(1, lists.formatted("", "")))
+                .contains("inline policy own", "inline policy shared");
+        assertThat(apply(0, lists.formatted("own", "shared"))).isEqualTo(UNCHANGED);
+    }
+
+    @Test
     void aTargetInTheServersSettingsCanBeUsedButNotReplaced() throws IOException {
         assertThat(apply(1, "targets: {hook: {address: 'http://127.0.0.1:9/other'}}"))
                 .contains("settings or environment define the target hook");
