@@ -159,7 +159,9 @@ final class ZipDownloads {
                                                 ? ""
                                                 : "&continuation-token="
                                                         + UriCodec.encode(token)))) {
-                    page = XmlElement.parse(body.readNBytes(LISTING_BYTES_MAX), "ListBucketResult");
+                    page =
+                            XmlElement.parseResponse(
+                                    body.readNBytes(LISTING_BYTES_MAX), "ListBucketResult");
                 }
                 for (XmlElement item : page.all("Contents")) {
                     Listed object =

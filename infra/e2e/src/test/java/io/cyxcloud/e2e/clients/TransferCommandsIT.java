@@ -258,7 +258,7 @@ class TransferCommandsIT {
     }
 
     @Test
-    void deletesKeysThatXmlCannotExpress(TestBucketClient objects) {
+    void movesAndDeletesKeysThatXmlCannotExpress(TestBucketClient objects) {
         String bucket = objects.name() + "-controls";
         S3AsyncClient s3 = objects.client();
         s3.createBucket(b -> b.bucket(bucket)).join();
@@ -268,9 +268,15 @@ class TransferCommandsIT {
         for (String key : List.of("a\u0001b", "a\rb", "a\uFFFFb", "plain")) {
             s3.putObject(b -> b.bucket(bucket).key(key), AsyncRequestBody.fromString("x")).join();
         }
+        var _ = cli("mv", "s3://" + bucket + "/a\u0001b", "s3://" + bucket + "/c\u0001");
+        // The SDK cannot parse the response, but the upload exists.
+        var _ =
+                s3.createMultipartUpload(b -> b.bucket(bucket).key("u\u0001"))
+                        .handle((_, _) -> "")
+                        .join();
         assertThat(cli("rm", "-r", "s3://" + bucket)).contains("4 deleted");
         assertThat(cli("ls", "-r", "s3://" + bucket)).isEmpty();
-        assertThat(cli("rb", "--force", "s3://" + bucket)).contains("8 object versions");
+        assertThat(cli("rb", "--force", "s3://" + bucket)).contains("10 object versions");
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.cyxcloud.s3.protocol.core;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
 import javax.xml.parsers.SAXParserFactory;
@@ -21,6 +24,8 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     static final int DEPTH_MAX = 8;
     static final int ELEMENTS_MAX = 100_000;
 
+    private static final Pattern REFERENCE = Pattern.compile("&#x(\\p{XDigit}{1,4});");
+
     public XmlElement {
         children = List.copyOf(children);
     }
@@ -32,7 +37,26 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
      * @throws S3Exception MalformedXML
      */
     public static XmlElement parse(byte[] document, @Nullable String root) {
-        TreeBuilder tree = new TreeBuilder();
+        return parse(document, root, new TreeBuilder(false));
+    }
+
+    /**
+     * Like {@link #parse}, but accepts references to characters that XML 1.0 forbids. S3 writes
+     * them where a response repeats a key.
+     */
+    public static XmlElement parseResponse(byte[] document, @Nullable String root) {
+        try {
+            return parse(document, root);
+        } catch (S3Exception _) {
+            String text = new String(document, ISO_8859_1);
+            // The parser passes processing instructions on, in the order of the text.
+            byte[] replaced =
+                    REFERENCE.matcher(text).replaceAll("<?char $1?>").getBytes(ISO_8859_1);
+            return parse(replaced, root, new TreeBuilder(true));
+        }
+    }
+
+    private static XmlElement parse(byte[] document, @Nullable String root, TreeBuilder tree) {
         try {
             parser().parse(new ByteArrayInputStream(document), tree);
         } catch (SAXException | IOException | RuntimeException e) {
@@ -93,7 +117,19 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         /** The document, and then the elements that have not ended. */
         private final List<Content> open = new ArrayList<>(List.of(new Content()));
 
+        private final boolean decodesInstructions;
         private int elementCount;
+
+        TreeBuilder(boolean decodesInstructions) {
+            this.decodesInstructions = decodesInstructions;
+        }
+
+        @Override
+        public void processingInstruction(String target, String data) {
+            if (decodesInstructions && target.equals("char")) {
+                open.getLast().text.append((char) Integer.parseInt(data, 16));
+            }
+        }
 
         @Override
         public void startElement(String uri, String name, String prefixed, Attributes attributes)

@@ -256,7 +256,7 @@ public final class RawS3Client implements AutoCloseable {
     /** Parses a response. The root's name is not checked, because stores differ in it. */
     public static XmlElement parse(byte[] document) throws IOException {
         try {
-            return XmlElement.parse(document, null);
+            return XmlElement.parseResponse(document, null);
         } catch (S3Exception e) {
             throw new ProtocolException("the response is not XML; is this an S3 endpoint?");
         }

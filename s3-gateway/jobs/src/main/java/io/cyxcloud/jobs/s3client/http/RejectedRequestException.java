@@ -21,7 +21,7 @@ public final class RejectedRequestException extends IOException {
     static RejectedRequestException of(int status, byte[] body) {
         try {
             if (body.length > 0) {
-                XmlElement error = XmlElement.parse(body, "Error");
+                XmlElement error = XmlElement.parseResponse(body, "Error");
                 return new RejectedRequestException(
                         status,
                         Objects.toString(error.childText("Code"), ""),
