@@ -39,6 +39,7 @@ class ConfigCommandTest {
                     console.oidcIssuer     | http://example.com, oidcPolicies: {a: b}
                     console.publicEndpoint | ftp://example.com
                     disk.scrubPeriod       | 0s
+                    gateway.console        | 70000
                     gateway.console        | nowhere
                     gateway.host           | not a host
                     gateway.ownership      | nope
@@ -56,6 +57,7 @@ class ConfigCommandTest {
                     ingest.chunkSize       | 1000
                     ingest.inlineSizeMax   | 1GiB
                     ingest.lease           | 30d
+                    kafka.partitions       | 1000
                     log.backupEvery        | 0s
                     log.retentionSize      | 0
                     metadata.cache         | 1MiB
@@ -63,6 +65,7 @@ class ConfigCommandTest {
                     notifications.targets  | {a: nowhere}
                     projection.jdbcUrl     | jdbc:mysql://db/cyx
                     repair.rebalanceLinkBytesPerHour | 0
+                    schema.registry.url    | http://127.0.0.1:99999
                     traces.endpoint        | nowhere
                     """)
     void theCheckAndTheServerRefuseTheSameSettings(String key, String value) throws IOException {

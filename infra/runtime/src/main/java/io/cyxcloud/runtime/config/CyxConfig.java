@@ -79,7 +79,7 @@ public record CyxConfig(
             @Doc(
                             "initial number of partitions of the topics keyed by object or stream, 1 on a server; 'cyxcloud topics grow' raises it later")
                     @Default("4")
-                    @Range(min = 1, max = 1024)
+                    @Range(min = 1, max = 64)
                     int partitions,
             @Doc(
                             "size above which heartbeats, disk commands and membership commands each expire before their three days; applies when the topics are created")

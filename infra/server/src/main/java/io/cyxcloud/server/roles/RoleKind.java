@@ -17,6 +17,7 @@ import io.cyxcloud.runtime.trace.Traces;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,14 @@ public enum RoleKind {
                             "kafka.bootstrapServers", () -> DiskEndpoint.parse(broker.strip()));
         }
         Traces.check(config.traces());
+        Map.of(
+                        "schema.registry.url", config.schema().registry().url(),
+                        "traces.endpoint", config.traces().endpoint(),
+                        "gateway.console", config.gateway().console(),
+                        "console.gateway", config.console().gateway(),
+                        "console.publicEndpoint", config.console().publicEndpoint(),
+                        "console.oidcIssuer", config.console().oidcIssuer())
+                .forEach(Setting::checkPort);
         switch (this) {
             case BROKER -> BrokerServer.check(config.broker());
             case METADATA -> PlacementRole.check(config);
