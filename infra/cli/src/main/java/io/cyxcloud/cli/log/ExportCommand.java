@@ -84,6 +84,13 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        var given = spec.commandLine().getParseResult();
+        if (!follow
+                && (given.hasMatchedOption("--every")
+                        || given.hasMatchedOption("--verify-every"))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--every and --verify-every need --follow");
+        }
         if (everySeconds < 1 || verifySeconds < 1) {
             throw new ParameterException(
                     spec.commandLine(), "--every and --verify-every must be at least 1");

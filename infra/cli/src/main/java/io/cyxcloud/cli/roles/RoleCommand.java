@@ -25,10 +25,9 @@ import picocli.CommandLine.Parameters;
             "  disk           stores shards",
             "  repair         rebuilds lost and corrupt shards, and rebalances",
             "  gateway        the S3 API",
-            "  worker         runs jobs",
+            "  worker         runs jobs, and delivers S3 event notifications",
             "  console        the web console and the admin API",
             "  projection     copies the log into PostgreSQL tables",
-            "  notifications  delivers S3 event notifications",
             "  relay          forwards connections to disks behind NAT"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
