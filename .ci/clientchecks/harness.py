@@ -3,7 +3,9 @@
 import contextlib
 import filecmp
 import hashlib
+import itertools
 import os
+import random
 import signal
 import socket
 import subprocess
@@ -17,8 +19,11 @@ STOP_SECONDS_MAX = 30
 LONG = bool(os.environ.get("CYX_LONG"))
 JAVA_OPTIONS = os.environ.get("CYXCLOUD_JAVA_OPTS", "")
 JIT_DIRECTIVES = os.path.join(HOME, "infra/e2e/src/test/resources/io/cyxcloud/e2e/support/kernels-only.json")
+# Below the servers' internal ports, and the ephemeral ones, which any outgoing connection could take meanwhile.
+PORTS = range(11000, 14000)
 
 passed, failed, skipped = [], [], []
+port_indexes = itertools.count(random.SystemRandom().randrange(len(PORTS)))  # Other processes start elsewhere.
 
 
 class Failed(Exception):
@@ -143,9 +148,13 @@ def write(path, content):
 
 
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """Returns a port for a listener that starts later. No two calls return the same until all are used."""
+    for _ in PORTS:
+        port = PORTS[next(port_indexes) % len(PORTS)]
+        with contextlib.suppress(OSError), socket.socket() as probe:
+            probe.bind(("", port))
+            return port
+    raise Failed(f"no free port in {PORTS}")
 
 
 def require_equal(actual, expected):

@@ -11,16 +11,24 @@ import {after, before, test} from 'node:test';
 import {S3} from '@aws-sdk/client-s3';
 import {startProvider} from './provider.js';
 
-async function freePorts(count) {
-  const servers = Array.from({length: count}, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map(server => once(server, 'listening')));
-  const ports = servers.map(server => server.address().port);
-  await Promise.all(servers.map(server => once(server.close(), 'close')));
-  return ports;
+// Below the ephemeral ports, which any outgoing connection could take before the server listens.
+let nextPort = 14000;
+
+async function freePort() {
+  const port = nextPort++;
+  const probe = createServer().listen(port);
+  try {
+    await once(probe, 'listening');
+  } catch (error) {
+    if (error.code !== 'EADDRINUSE') throw error;
+    return freePort();
+  }
+  await once(probe.close(), 'close');
+  return port;
 }
 
 const {env} = process;
-const [port, consolePort] = await freePorts(2);
+const [port, consolePort] = [await freePort(), await freePort()];
 const otherCluster = env.AWS_ENDPOINT_URL;
 const provider = await startProvider();
 Object.assign(env, {AWS_ENDPOINT_URL: `http://127.0.0.1:${port}`, CYX_CONSOLE: `http://127.0.0.1:${consolePort}`});
@@ -170,7 +178,7 @@ test('root adds a machine, and a user with those actions drains and removes it',
     await tab.click('Add a machine');
     await tab.submit('Create token');
     const [, token] = (await tab.value('Command')).match(/^cyxcloud server --join (\S+) DIR/);
-    startServer(['--join', token, '--port', ...(await freePorts(1))], ['e1']);
+    startServer(['--join', token, '--port', await freePort()], ['e1']);
     await tab.click('Close');
     await tab.find('Drain m2-d1', 'healthy');
   });
