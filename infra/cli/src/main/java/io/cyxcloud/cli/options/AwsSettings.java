@@ -1,9 +1,9 @@
 package io.cyxcloud.cli.options;
 
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -167,19 +167,11 @@ final class AwsSettings {
     }
 
     private static URI url(String text) {
-        String problem =
-                "invalid endpoint '"
-                        + text
-                        + "': expected http://HOST:PORT, without a bucket or path";
-        try {
-            URI url = new URI(text);
-            if (!text.matches("https?://[^/?#]+/?") || url.getHost() == null) {
-                throw new OperatorException(problem);
-            }
-            return url;
-        } catch (URISyntaxException e) {
-            throw new OperatorException(problem, e);
-        }
+        return HttpUrl.parseOrigin(text)
+                .orElseThrow(() ->
+                        new OperatorException(
+                                "invalid endpoint '%s': expected http://HOST:PORT, without a bucket or path"
+                                        .formatted(text)));
     }
 
     private static void add(ProfileFile.Aggregator files, Path file, ProfileFile.Type type) {

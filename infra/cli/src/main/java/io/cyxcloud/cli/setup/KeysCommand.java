@@ -3,6 +3,7 @@ package io.cyxcloud.cli.setup;
 import io.cyxcloud.admin.keys.KeyApi;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.ingest.error.IngestException;
 import io.cyxcloud.ingest.keys.KeyFile;
@@ -284,6 +285,11 @@ public final class KeysCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         if (Files.exists(file)) {
             throw new OperatorException(file + " already exists");
+        }
+        if (HttpUrl.parse(engine.toString()).isEmpty()) {
+            throw new OperatorException(
+                    "--engine %s: expected a URL such as https://HOST:8200/v1/transit"
+                            .formatted(engine));
         }
         try {
             TransitLock.generate(engine, name, token.toAbsolutePath()).write(file);

@@ -1,5 +1,6 @@
 package io.cyxcloud.machine.peer;
 
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.peer.PeerCall.Gossip;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -109,16 +109,11 @@ public final class PeerLinks implements AutoCloseable {
 
     /** Parses a value of {@code --peer}. Throws {@link OperatorException} if it is invalid. */
     public static URI parse(String seed) {
-        try {
-            URI uri = new URI("//" + seed).parseServerAuthority();
-            if (uri.getHost() == null || !uri.getPath().isEmpty() || uri.getPort() > 65_535) {
-                throw new URISyntaxException(seed, "not a host");
-            }
-            return uri;
-        } catch (URISyntaxException e) {
-            throw new OperatorException(
-                    "--peer " + seed + ": expected HOST, HOST:PORT or [IPV6]:PORT", e);
-        }
+        return HttpUrl.parse("https://" + seed)
+                .filter(url -> seed.equals(url.getRawAuthority()) && url.getUserInfo() == null)
+                .orElseThrow(() ->
+                        new OperatorException(
+                                "--peer " + seed + ": expected HOST, HOST:PORT or [IPV6]:PORT"));
     }
 
     private final class Link {

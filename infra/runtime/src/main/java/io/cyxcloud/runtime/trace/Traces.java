@@ -1,6 +1,7 @@
 package io.cyxcloud.runtime.trace;
 
 import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.placement.query.QueryListener;
@@ -14,7 +15,6 @@ import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
-import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporterBuilder;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
@@ -49,6 +49,12 @@ public final class Traces implements AutoCloseable {
         if (config.endpoint().isEmpty()) {
             return new Traces(null);
         }
+        check(config);
+        OtlpHttpSpanExporter exporter =
+                OtlpHttpSpanExporter.builder()
+                        .setEndpoint(config.endpoint())
+                        .setTimeout(EXPORT_TIMEOUT)
+                        .build();
         return new Traces(
                 SdkTracerProvider.builder()
                         .setResource(
@@ -60,7 +66,7 @@ public final class Traces implements AutoCloseable {
                                 Sampler.parentBased(
                                         Sampler.traceIdRatioBased(config.perMillion() / MILLION)))
                         .addSpanProcessor(
-                                BatchSpanProcessor.builder(exporter(config).build())
+                                BatchSpanProcessor.builder(exporter)
                                         .setScheduleDelay(EXPORT_INTERVAL)
                                         .build())
                         .build());
@@ -68,19 +74,10 @@ public final class Traces implements AutoCloseable {
 
     /** Throws {@link OperatorException} if the collector's URL is invalid. */
     public static void check(CyxConfig.Traces config) {
-        if (!config.endpoint().isEmpty()) {
-            var _ = exporter(config);
-        }
-    }
-
-    private static OtlpHttpSpanExporterBuilder exporter(CyxConfig.Traces config) {
-        try {
-            return OtlpHttpSpanExporter.builder()
-                    .setEndpoint(config.endpoint())
-                    .setTimeout(EXPORT_TIMEOUT);
-        } catch (IllegalArgumentException e) {
+        if (!config.endpoint().isEmpty() && HttpUrl.parse(config.endpoint()).isEmpty()) {
             throw new OperatorException(
-                    "traces.endpoint %s: %s".formatted(config.endpoint(), e.getMessage()), e);
+                    "traces.endpoint %s: expected a URL such as http://HOST:4318/v1/traces"
+                            .formatted(config.endpoint()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cyxcloud.s3.http;
 
+import io.cyxcloud.events.net.HttpUrl;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,7 +36,8 @@ public record Probes(Probe isAlive, Probe isReadable, Probe isReady, String cons
 
     /** Returns its argument, or throws {@link IllegalArgumentException} if it is no console. */
     public static String validConsole(String console) {
-        if (!console.matches("|[1-9][0-9]{0,4}|https?://[!-~]+")) {
+        String url = console.matches("[1-9][0-9]*") ? "http://localhost:" + console : console;
+        if (!console.isEmpty() && (!url.matches("[!-~]+") || HttpUrl.parse(url).isEmpty())) {
             throw new IllegalArgumentException(
                     "expected a port or an http:// or https:// URL, but got '" + console + "'");
         }

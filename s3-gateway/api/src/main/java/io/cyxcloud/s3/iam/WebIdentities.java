@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.iam;
 
+import io.cyxcloud.events.net.HttpUrl;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,15 +46,11 @@ public final class WebIdentities {
 
     /** Returns whether the URL is safe from interception: it uses TLS or a loopback address. */
     static boolean isSecure(String url) {
-        try {
-            URI uri = URI.create(url);
-            return uri.getHost() != null
-                    && ("https".equals(uri.getScheme())
-                            || ("http".equals(uri.getScheme())
-                                    && List.of("127.0.0.1", "localhost").contains(uri.getHost())));
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return HttpUrl.parse(url)
+                .filter(uri ->
+                        uri.getScheme().equals("https")
+                                || List.of("127.0.0.1", "localhost").contains(uri.getHost()))
+                .isPresent();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.net.HttpUrl;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -64,10 +65,7 @@ public sealed interface TargetAddress {
                             + " printable ASCII characters in the address and the token");
         }
         URI uri = URI.create(text);
-        String scheme = uri.getScheme() == null ? "" : uri.getScheme();
-        if ((scheme.equals("http") || scheme.equals("https"))
-                && uri.getHost() != null
-                && uri.getPort() <= 0xFFFF) {
+        if (HttpUrl.parse(text).isPresent()) {
             String user = uri.getUserInfo();
             return new Webhook(
                     uri,
@@ -78,7 +76,7 @@ public sealed interface TargetAddress {
                                             .encodeToString(user.getBytes(StandardCharsets.UTF_8)));
         }
         String topic = uri.isOpaque() ? uri.getSchemeSpecificPart() : "";
-        if (!scheme.equals("kafka") || !TOPIC.matcher(topic).matches()) {
+        if (!"kafka".equals(uri.getScheme()) || !TOPIC.matcher(topic).matches()) {
             throw new IllegalArgumentException(
                     text + ": expected http://HOST/PATH, https://HOST/PATH or kafka:TOPIC");
         }

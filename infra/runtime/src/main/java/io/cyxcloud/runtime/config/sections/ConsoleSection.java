@@ -1,5 +1,6 @@
 package io.cyxcloud.runtime.config.sections;
 
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
@@ -117,8 +118,8 @@ public final class ConsoleSection {
      */
     public static URI origin(String key, String text) {
         String url = text.toLowerCase(Locale.ROOT).replaceFirst("/$", "");
-        if (!url.matches("https?://([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\\[[0-9a-f:.]+])(:[0-9]{1,5})?")
-                || URI.create(url).getHost() == null) {
+        if (!url.matches("https?://([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\\[[0-9a-f:.]+])(:[0-9]+)?")
+                || HttpUrl.parse(url).isEmpty()) {
             throw new OperatorException(
                     "%s: expected a URL without a path, such as https://s3.example.com, but got '%s'"
                             .formatted(key, text));

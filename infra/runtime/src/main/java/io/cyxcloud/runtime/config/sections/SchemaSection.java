@@ -6,6 +6,7 @@ import io.cyxcloud.events.codec.SchemaRegistry;
 import io.cyxcloud.events.codec.SchemaSource;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LoggedSchemas;
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.log.BrokerLink;
@@ -77,10 +78,11 @@ public final class SchemaSection {
         if (url.isEmpty()) {
             return Optional.empty();
         }
-        if (!url.matches("https?://[^/]+.*")) {
-            throw new OperatorException("schema.registry.url: expected http://HOST:PORT");
-        }
-        return Optional.of(URI.create(url));
+        return Optional.of(
+                HttpUrl.parse(url)
+                        .orElseThrow(() ->
+                                new OperatorException(
+                                        "schema.registry.url: expected http://HOST:PORT")));
     }
 
     /**
