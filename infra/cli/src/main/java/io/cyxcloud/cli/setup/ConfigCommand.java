@@ -52,7 +52,7 @@ public final class ConfigCommand implements Callable<Integer> {
             if (role == null) {
                 var _ = ServerSettings.check(settings);
             } else {
-                role.check(settings.load());
+                RoleKind.check(List.of(role), settings.load());
             }
             Terminal.print(
                     spec,

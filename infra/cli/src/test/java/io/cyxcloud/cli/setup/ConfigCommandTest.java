@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cyxcloud.backup.growth.core.GrowthPlan;
 import io.cyxcloud.cli.CyxCloud;
 import io.cyxcloud.runtime.config.ConfigException;
 import io.cyxcloud.runtime.config.ConfigKey;
@@ -20,6 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,10 +40,13 @@ class ConfigCommandTest {
                     """
                     cluster.regions        | {eu: 'dc1+'}
                     console.gateway        | host/path
+                    console.gateway        | http://host:70000
                     console.oidcIssuer     | http://example.com, oidcPolicies: {a: b}
+                    console.publicEndpoint | 70000
                     console.publicEndpoint | ftp://example.com
                     disk.scrubPeriod       | 0s
                     gateway.console        | 70000
+                    gateway.console        | http://host:70000
                     gateway.console        | nowhere
                     gateway.host           | not a host
                     gateway.ownership      | nope
@@ -50,8 +57,10 @@ class ConfigCommandTest {
                     gateway.tlsCertificate | server.crt
                     gateway.tlsKey         | server.key, tlsCertificate: self-signed
                     gateway.tokenIssuers   | {'http://example.com': a}
+                    gateway.tokenIssuers   | {'https://example.com:70000': a}
                     gateway.trustedProxies | [banana]
                     history.window         | 36501d
+                    history.window         | 999999999999d
                     ingest.bytesInFlightMax | 9TiB
                     ingest.bytesInFlightMax | 1MiB
                     ingest.chunkSize       | 1000
@@ -66,6 +75,7 @@ class ConfigCommandTest {
                     projection.jdbcUrl     | jdbc:mysql://db/cyx
                     repair.rebalanceLinkBytesPerHour | 0
                     schema.registry.url    | http://127.0.0.1:99999
+                    traces.endpoint        | http://host:70000/v1/traces
                     traces.endpoint        | nowhere
                     """)
     void theCheckAndTheServerRefuseTheSameSettings(String key, String value) throws IOException {
@@ -118,6 +128,26 @@ class ConfigCommandTest {
         String selfSigned = write("gateway.tlsCertificate", "self-signed");
         assertThat(run("config", "--check", selfSigned)).isZero();
         assertThat(run("config", "--check", selfSigned, "--role", "gateway")).isEqualTo(1);
+    }
+
+    @Test
+    void everyBoundIsAcceptedByTheRolesThatReadIt() {
+        Pattern bound = Pattern.compile(" (?:at least|from|to) (\\d\\w*)");
+        // Only a separate gateway may choose its port.
+        Set<String> refused = Set.of("gateway.port=0");
+        for (ConfigKey key : ConfigKey.of(CyxConfig.class)) {
+            for (MatchResult value : bound.matcher(key.expected()).results().toList()) {
+                var settings = new ConfigLoader().set(key.path(), value.group(1), "test");
+                String setting = key.path() + "=" + value.group(1);
+                assertThat(catchThrowable(() -> ServerSettings.check(settings)) != null)
+                        .as(setting)
+                        .isEqualTo(refused.contains(setting));
+            }
+        }
+        assertThat(ConfigKey.of(CyxConfig.class))
+                .filteredOn(key -> key.path().equals("kafka.partitions"))
+                .singleElement()
+                .matches(key -> key.expected().endsWith(" " + GrowthPlan.PARTITIONS_MAX));
     }
 
     @Test

@@ -21,7 +21,9 @@ import java.util.Set;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.raft.QuorumConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,12 +116,13 @@ public final class BrokerServer implements AutoCloseable {
             throw new OperatorException(
                     "broker.clusterId: expected 22 characters of A-Z, a-z, 0-9, _ and -");
         }
-        if (!config.voters().stream().allMatch(voter -> voter.matches("[0-9]+@.+:[0-9]+"))) {
-            throw new OperatorException("broker.voters: expected id@host:controllerPort");
+        Set<Integer> voters;
+        try {
+            voters = QuorumConfig.parseVoterIds(config.voters());
+        } catch (ConfigException | IllegalArgumentException e) {
+            throw new OperatorException("broker.voters: expected id@host:controllerPort", e);
         }
-        if (!config.voters().isEmpty()
-                && config.voters().stream()
-                        .noneMatch(voter -> voter.startsWith(config.id() + "@"))) {
+        if (!voters.isEmpty() && !voters.contains(config.id())) {
             throw new OperatorException(
                     "broker.voters: expected an entry for broker.id " + config.id());
         }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
-import java.time.DateTimeException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,8 +84,6 @@ final class ConfigBinder {
         }
         try {
             return ConfigValue.parse(component, text);
-        } catch (DateTimeException e) {
-            throw invalid(path, "'" + text + "' is invalid, " + e.getMessage());
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw invalid(
                     path, "'" + text + "' is invalid, expected " + ConfigValue.expected(component));

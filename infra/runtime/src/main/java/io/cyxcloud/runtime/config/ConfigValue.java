@@ -3,12 +3,12 @@ package io.cyxcloud.runtime.config;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -18,7 +18,7 @@ public final class ConfigValue {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
 
     /** Longer times overflow when they are counted in nanoseconds. */
-    private static final Duration DURATION_MAX = Duration.ofDays(36_500);
+    private static final String DURATION_MAX = "36500d";
 
     private ConfigValue() {}
 
@@ -46,7 +46,6 @@ public final class ConfigValue {
      * Parses a value.
      *
      * @throws IllegalArgumentException if it is malformed or out of range
-     * @throws DateTimeException if it is a duration that is too long for any key
      */
     static Object parse(RecordComponent component, String text) {
         Class<?> type = component.getType();
@@ -66,31 +65,31 @@ public final class ConfigValue {
                             .collect(Collectors.toMap(one -> one[0].strip(), one -> one[1]));
         }
         Object value = scalar(type, text.strip());
-        if (value instanceof Duration time && time.compareTo(DURATION_MAX) > 0) {
-            throw new DateTimeException("the longest duration is " + DURATION_MAX.toDays() + "d");
-        }
-        if (!isInRange(component, value)) {
+        String min = min(component);
+        String max = max(component);
+        if ((!min.isEmpty() && amount(value) < amount(scalar(type, min)))
+                || (!max.isEmpty() && amount(value) > amount(scalar(type, max)))) {
             throw new IllegalArgumentException("out of range");
         }
         return value;
     }
 
-    private static boolean isInRange(RecordComponent component, Object value) {
+    /** Returns the smallest value as text, or empty if there is none. */
+    private static String min(RecordComponent component) {
         Range range = component.getAnnotation(Range.class);
-        if (range != null) {
-            return amount(value) >= range.min() && amount(value) <= range.max();
-        }
-        Bounds bounds = component.getAnnotation(Bounds.class);
-        Class<?> type = component.getType();
-        return bounds == null
-                || (amount(value) >= amount(scalar(type, bounds.min()))
-                        && (bounds.max().isEmpty()
-                                || amount(value) <= amount(scalar(type, bounds.max()))));
+        return range == null ? "" : range.min();
+    }
+
+    /** Returns the largest value as text, or empty if there is none. */
+    private static String max(RecordComponent component) {
+        Range range = component.getAnnotation(Range.class);
+        String max = range == null ? "" : range.max();
+        return max.isEmpty() && component.getType() == Duration.class ? DURATION_MAX : max;
     }
 
     private static long amount(Object value) {
         return switch (value) {
-            case Duration time -> time.toMillis();
+            case Duration time -> TimeUnit.MILLISECONDS.convert(time); // saturates
             case ByteSize size -> size.bytes();
             default -> ((Number) value).longValue();
         };
@@ -119,17 +118,17 @@ public final class ConfigValue {
 
     /** Describes the values that a component accepts, for error messages and documentation. */
     static String expected(RecordComponent component) {
-        Range range = component.getAnnotation(Range.class);
-        Bounds bounds = component.getAnnotation(Bounds.class);
-        Class<?> type = component.getType();
-        if (range != null) {
-            return "an integer, " + range.min() + ".." + range.max();
-        } else if (bounds != null) {
-            return (type == Duration.class ? "a duration such as 10s" : "a size such as 4MiB")
-                    + (bounds.max().isEmpty()
-                            ? ", at least " + bounds.min()
-                            : ", from " + bounds.min() + " to " + bounds.max());
-        } else if (type == List.class) {
+        String min = min(component);
+        String max = max(component);
+        String kind = kind(component.getType());
+        if (max.isEmpty()) {
+            return min.isEmpty() ? kind : kind + ", at least " + min;
+        }
+        return kind + (min.isEmpty() ? ", up to " : ", from " + min + " to ") + max;
+    }
+
+    private static String kind(Class<?> type) {
+        if (type == List.class) {
             return "a list";
         } else if (type == Map.class) {
             return "key=value pairs";

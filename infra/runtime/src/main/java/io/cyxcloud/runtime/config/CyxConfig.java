@@ -56,7 +56,7 @@ public record CyxConfig(
             @Doc(
                             "trim history automatically while more than a fifth of the disks are at least this many percent full; 0: never")
                     @Default("0")
-                    @Range(min = 0, max = 100)
+                    @Range(min = "0", max = "100")
                     int autoTrimPercent,
             @Doc("most recent history that an automatic trim keeps") @Default("1h")
                     Duration autoTrimKeep,
@@ -74,12 +74,12 @@ public record CyxConfig(
                     String topicPrefix,
             @Doc("replication factor of the topics that `topics create` creates")
                     @Default("3")
-                    @Range(min = 1, max = 9)
+                    @Range(min = "1", max = "9")
                     int replicationFactor,
             @Doc(
                             "initial number of partitions of the topics keyed by object or stream, 1 on a server; 'cyxcloud topics grow' raises it later")
                     @Default("4")
-                    @Range(min = 1, max = 64)
+                    @Range(min = "1", max = "64")
                     int partitions,
             @Doc(
                             "size above which heartbeats, disk commands and membership commands each expire before their three days; applies when the topics are created")
@@ -88,7 +88,7 @@ public record CyxConfig(
                     ByteSize transientSize,
             @Doc("how long startup may go without progress before it fails")
                     @Default("5m")
-                    @Bounds(min = "1ms")
+                    @Range(min = "1ms")
                     Duration waitMax,
             @Doc(
                             "new objects are rejected while a broker's disk has less free space;"
@@ -141,9 +141,9 @@ public record CyxConfig(
 
     /** The embedded Kafka broker, which runs in KRaft combined mode (broker and controller). */
     public record Broker(
-            @Doc("KRaft controller port") @Default("9093") @Range(min = 0, max = 65_535)
+            @Doc("KRaft controller port") @Default("9093") @Range(min = "0", max = "65535")
                     int controllerPort,
-            @Doc("broker id, unique in the cluster") @Default("1") @Range(min = 1, max = 1000)
+            @Doc("broker id, unique in the cluster") @Default("1") @Range(min = "1", max = "1000")
                     int id,
             @Doc("comma-separated id@host:controllerPort list of all brokers; empty: single broker")
                     @Default("")
@@ -175,7 +175,7 @@ public record CyxConfig(
                             "writes are rejected until this many disks have ever joined, so that a new"
                                     + " cluster's first data does not get the scheme of a smaller one")
                     @Default("1")
-                    @Range(min = 1, max = 10_000)
+                    @Range(min = "1", max = "10000")
                     int disksMin) {}
 
     /** Settings of a disk. */
@@ -210,12 +210,12 @@ public record CyxConfig(
                     ByteSize freeMin,
             @Doc("scrub period: every shard is read and verified once per period")
                     @Default("7d")
-                    @Bounds(min = "1s")
+                    @Range(min = "1s")
                     Duration scrubPeriod,
             @Doc("interval at which the shards on disk are reconciled with metadata")
                     @Default("1d")
                     @Internal
-                    @Bounds(min = "1ms")
+                    @Range(min = "1ms")
                     Duration reconcileEvery) {
         public static final int PORT = 7101;
     }
@@ -226,7 +226,7 @@ public record CyxConfig(
                             "maximum concurrent connections to disks; one disk may use an eighth of"
                                     + " them. Each buffers up to 256 KiB while one end is not reading")
                     @Default("2048")
-                    @Range(min = 1, max = 100_000)
+                    @Range(min = "1", max = "100000")
                     int connectionsMax) {
         public static final int PORT = 7201;
     }
@@ -235,11 +235,11 @@ public record CyxConfig(
     public record Metadata(
             @Doc("standby replicas per partition, which take over on failure; 0 to 2")
                     @Default("1")
-                    @Range(min = 0, max = 2)
+                    @Range(min = "0", max = "2")
                     int standbys,
             @Doc("Kafka Streams threads; 0: from the resource budget")
                     @Default("0")
-                    @Range(min = 0, max = 32)
+                    @Range(min = "0", max = "32")
                     int threads,
             @Doc(
                             "off-heap memory for the state stores, at least 48MiB; 0: from the resource budget")
@@ -250,7 +250,7 @@ public record CyxConfig(
                                     + " brokers reject values below"
                                     + " group.min.session.timeout.ms")
                     @Default("6s")
-                    @Bounds(min = "3s", max = "30s")
+                    @Range(min = "3s", max = "30s")
                     Duration sessionTimeout,
             @Doc(
                             "longest stop of the cluster after which log time catches up by itself;"
@@ -268,7 +268,7 @@ public record CyxConfig(
                                     + " use less than 1d only in tests")
                     @Default("1d")
                     @Internal
-                    @Bounds(min = "1ms")
+                    @Range(min = "1ms")
                     Duration lifecycleDay,
             @Doc(
                             "minimum duration of a drain, so that all writers learn of it; use less"
@@ -292,14 +292,14 @@ public record CyxConfig(
                                     + " once per 4MiB; a quarter of them may write to one disk, and half"
                                     + " of their bytes may enter one datacenter from others")
                     @Default("64")
-                    @Range(min = 1, max = 1024)
+                    @Range(min = "1", max = "1024")
                     int inFlightMax,
             @Doc(
                             "lowest percentage of the repair and rebalancing limits that the"
                                     + " throttle allows when gateway requests slow down; 100: never"
                                     + " throttle")
                     @Default("12")
-                    @Range(min = 1, max = 100)
+                    @Range(min = "1", max = "100")
                     int throttleFloorPercent,
             @Doc(
                             "maximum bytes per hour that rebalancing moves to and from one disk; 0: as fast as requests allow, and at least 10GB")
@@ -309,7 +309,7 @@ public record CyxConfig(
                             "maximum bytes per hour that rebalancing moves between one datacenter"
                                     + " and the others")
                     @Default("100GB")
-                    @Bounds(min = "1")
+                    @Range(min = "1")
                     ByteSize rebalanceLinkBytesPerHour,
             @Doc("how long all disks must have been unchanged and up before data is re-encoded")
                     @Default("1m")
@@ -327,7 +327,7 @@ public record CyxConfig(
     /** Settings of the S3 gateway. */
     public record Gateway(
             @Doc("address to listen on") @Default("127.0.0.1") String host,
-            @Doc("port to listen on") @Default("9000") @Range(min = 0, max = 65_535) int port,
+            @Doc("port to listen on") @Default("9000") @Range(min = "0", max = "65535") int port,
             @Doc("default region for new buckets; see cluster.regions") @Default("us-east-1")
                     String region,
             @Doc(
@@ -381,13 +381,13 @@ public record CyxConfig(
                             "rate limit per access key and gateway, in requests per second; excess"
                                     + " requests get SlowDown; 0: no limit")
                     @Default("0")
-                    @Range(min = 0, max = 1_000_000)
+                    @Range(min = "0", max = "1000000")
                     int requestsPerSecondMax,
             @Doc(
                             "maximum concurrent requests per access key and gateway; excess"
                                     + " requests get SlowDown; 0: no limit")
                     @Default("0")
-                    @Range(min = 0, max = 1_000_000)
+                    @Range(min = "0", max = "1000000")
                     int requestsPerKeyMax,
             @Doc(
                             "time after which a copy or a multipart completion responds with 200 and keep-alive"
@@ -396,7 +396,7 @@ public record CyxConfig(
                     Duration keepAliveAfter,
             @Doc("maximum buckets per user, unless the user's quota overrides it; 0: no limit")
                     @Default("10000")
-                    @Range(min = 0, max = 1_000_000_000)
+                    @Range(min = "0", max = "1000000000")
                     @Internal
                     int bucketsPerUserMax,
             @Doc("write every request to cyx.access-log") @Default("true") boolean accessLog,
@@ -423,7 +423,7 @@ public record CyxConfig(
             @Doc("address to listen on; with TLS if gateway.tlsCertificate is set")
                     @Default("127.0.0.1")
                     String host,
-            @Doc("port to listen on") @Default("9001") @Range(min = 0, max = 65_535) int port,
+            @Doc("port to listen on") @Default("9001") @Range(min = "0", max = "65535") int port,
             @Doc(
                             "URL at which consoles and workers reach a gateway; empty: gateway.host and gateway.port")
                     @Default("")
@@ -478,11 +478,11 @@ public record CyxConfig(
             @Doc(
                             "stripes of about 1MiB that an upload sends ahead; at least bandwidth times latency to the disks")
                     @Default("4")
-                    @Range(min = 2, max = 64)
+                    @Range(min = "2", max = "64")
                     int stripesInFlightMax,
             @Doc("objects up to this size are stored in the log until they are packed")
                     @Default("16KiB")
-                    @Bounds(min = "0", max = "64KiB")
+                    @Range(min = "0", max = "64KiB")
                     ByteSize inlineSizeMax,
             @Doc("age at which inline objects are moved into packs and small packs are merged")
                     @Default("10s")
@@ -491,17 +491,17 @@ public record CyxConfig(
             @Doc("how often workers look for objects to pack and for due inventory reports")
                     @Default("15s")
                     @Internal
-                    @Bounds(min = "1ms")
+                    @Range(min = "1ms")
                     Duration packEvery,
             @Doc(
                             "maximum bytes of request bodies buffered per process; writers wait"
                                     + " beyond this limit; 0: from the resource budget")
                     @Default("0")
-                    @Bounds(min = "0", max = "64GiB")
+                    @Range(min = "0", max = "64GiB")
                     ByteSize bytesInFlightMax,
             @Doc("time within which an upload must be committed")
                     @Default("1d")
-                    @Bounds(min = "1ms", max = "7d")
+                    @Range(min = "1ms", max = "7d")
                     Duration lease,
             @Doc("master key file, whose keys wrap the data keys; init creates it, roles never do")
                     @Default("data/keys/master.key")
@@ -528,7 +528,7 @@ public record CyxConfig(
                     String listenAddress,
             @Doc("largest UDP payload that the network paths carry, in bytes")
                     @Default("1350")
-                    @Range(min = 1200, max = 16_000)
+                    @Range(min = "1200", max = "16000")
                     int datagramBytes) {}
 
     /** PEM files for mutual TLS, as created by {@code cyxcloud pki issue}. */
@@ -552,7 +552,7 @@ public record CyxConfig(
                                     + " 9608 relay, 9609 worker, or a free port if"
                                     + " that one is in use")
                     @Default("0")
-                    @Range(min = 0, max = 65_535)
+                    @Range(min = "0", max = "65535")
                     int port,
             @Doc("file to write the address to, for Prometheus file_sd_configs; empty: none")
                     @Default("")
@@ -567,6 +567,6 @@ public record CyxConfig(
                             "traces sampled per million requests and repairs; only the settings of"
                                     + " gateways and repair agents apply")
                     @Default("1000")
-                    @Range(min = 0, max = 1_000_000)
+                    @Range(min = "0", max = "1000000")
                     int perMillion) {}
 }

@@ -12,19 +12,19 @@ public record LogConfig(
                         "how often new records are copied to the disks; the changes that are lost"
                                 + " if all brokers are")
                 @Default("30s")
-                @Bounds(min = "1ms")
+                @Range(min = "1ms")
                 Duration backupEvery,
         @Doc("longest time between checkpoints while the metadata changes")
                 @Default("6h")
                 @Internal
-                @Bounds(min = "1ms")
+                @Range(min = "1ms")
                 Duration checkpointEvery,
         @Doc("how long records stay in Kafka, unless log.retentionSize or a purge ends it early")
                 @Default("1d")
                 Duration retention,
         @Doc("size of the log in Kafka, per replica, above which it is truncated early")
                 @Default("4GiB")
-                @Bounds(min = "1")
+                @Range(min = "1")
                 ByteSize retentionSize,
         @Doc("how long archived events are kept; 0s: for ever") @Default("0s")
                 Duration archiveRetention) {}

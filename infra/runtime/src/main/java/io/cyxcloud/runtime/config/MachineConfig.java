@@ -12,7 +12,7 @@ public record MachineConfig(
         @Doc(
                         "first of a server's 63 internal ports, or the internal port of a separate role. 0: a server chooses a free block from 17000 and keeps it; broker 9092, metadata 7001, disk 7101, relay 7201")
                 @Default("0")
-                @Range(min = 0, max = 65_400)
+                @Range(min = "0", max = "65400")
                 int port,
         @Doc(
                         "datacenter of this machine; empty: dc1, and separate roles infer the distance of a disk from the round-trip time")

@@ -99,9 +99,9 @@ class ConfigLoaderTest {
                 "gatway: {port: 1}      | gatway: unknown key, did you mean gateway?",
                 "gateway: {xyzzy: 1}    | gateway.xyzzy: unknown key, expected one of host, port",
                 "gateway: {port: abc}   | gateway.port: 'abc' is invalid, expected an integer,"
-                        + " 0..65535",
+                        + " from 0 to 65535",
                 "gateway: {port: 70000} | gateway.port: '70000' is invalid, expected an integer,"
-                        + " 0..65535",
+                        + " from 0 to 65535",
                 "gateway: {port: [1]}   | gateway.port: expected an integer",
                 "gateway: 7             | gateway: expected a section",
                 "kafka: {waitMax: 10}   | kafka.waitMax: '10' is invalid, expected a duration such"

@@ -98,8 +98,12 @@ final class MachinePlan {
 
     /** Returns the roles that use no disk and that a PUT does not need. */
     List<RoleKind> optionalRoles() {
+        return optionalRoles(given);
+    }
+
+    static List<RoleKind> optionalRoles(CyxConfig config) {
         List<RoleKind> kinds = new ArrayList<>(List.of(RoleKind.CONSOLE, RoleKind.WORKER));
-        if (!given.projection().jdbcUrl().isEmpty()) {
+        if (!config.projection().jdbcUrl().isEmpty()) {
             kinds.add(RoleKind.PROJECTION);
         }
         return kinds;

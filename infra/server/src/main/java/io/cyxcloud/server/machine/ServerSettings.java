@@ -30,16 +30,15 @@ public final class ServerSettings {
         config.machine().peers().forEach(PeerLinks::parse);
         var _ = Setup.EMPTY.withBuckets(config.machine().buckets());
 
-        Set<RoleKind> kinds = EnumSet.complementOf(EnumSet.of(RoleKind.BROKER, RoleKind.RELAY));
-        if (config.projection().jdbcUrl().isEmpty()) {
-            kinds.remove(RoleKind.PROJECTION);
-        }
+        Set<RoleKind> kinds =
+                EnumSet.of(RoleKind.METADATA, RoleKind.DISK, RoleKind.REPAIR, RoleKind.GATEWAY);
+        kinds.addAll(MachinePlan.optionalRoles(config));
         // A self-signed certificate has no files yet.
         CyxConfig ofRoles =
                 SelfSignedTls.isEnabled(config)
                         ? settings.copy().set("gateway.tlsCertificate", "", "server").load()
                         : config;
-        kinds.forEach(kind -> kind.check(ofRoles));
+        RoleKind.check(kinds, ofRoles);
         return config;
     }
 }

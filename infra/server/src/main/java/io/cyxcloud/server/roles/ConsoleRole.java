@@ -14,7 +14,6 @@ import io.cyxcloud.console.http.OidcRoutes;
 import io.cyxcloud.console.http.S3Proxy;
 import io.cyxcloud.console.schemas.http.RegistryRoutes;
 import io.cyxcloud.ingest.keys.SecretCipher;
-import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.ConsoleSection;
 import io.cyxcloud.runtime.context.CloseableStack;
@@ -40,7 +39,6 @@ final class ConsoleRole {
         var _ = GatewayRole.proxies(config.gateway());
         var _ = ConsoleSection.gateway(config);
         var _ = ConsoleSection.publicEndpoint(config, null);
-        var _ = ConfiguredTargets.of(config);
         if (!config.console().oidcIssuer().isEmpty()) {
             OidcRoutes.check(config.console(), config.gateway().console());
         }

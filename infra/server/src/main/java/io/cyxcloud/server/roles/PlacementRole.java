@@ -46,6 +46,7 @@ final class PlacementRole {
 
     static void check(CyxConfig config) {
         var _ = rules(config);
+        var _ = group(config, false);
         var _ = ResourceBudget.ofProcess().metadataCacheBytes(config.metadata());
     }
 

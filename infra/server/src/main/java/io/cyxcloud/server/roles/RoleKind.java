@@ -1,6 +1,7 @@
 package io.cyxcloud.server.roles;
 
 import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.kafka.broker.BrokerServer;
 import io.cyxcloud.kafka.recovery.ReplicaFiles;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -15,9 +16,10 @@ import io.cyxcloud.runtime.metrics.ProcessMonitor;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.runtime.trace.Traces;
 import java.lang.management.ManagementFactory;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,14 +66,12 @@ public enum RoleKind {
     }
 
     /**
-     * Checks the settings that the role reads, but not the files, hosts and ports that they name.
+     * Checks the settings that the roles read, but not the files, hosts and ports that they name.
      *
      * @throws OperatorException if one is invalid
      */
-    public void check(CyxConfig config) {
-        var _ =
-                Setting.parse(
-                        "schema.registry.url", () -> SchemaSection.registryUrl(config.schema()));
+    public static void check(Collection<RoleKind> kinds, CyxConfig config) {
+        var _ = SchemaSection.registryUrl(config.schema());
         var _ = Setting.parse("metadata.query", () -> ProcessContext.instances(config));
         for (String broker : config.kafka().bootstrapServers().split(",", -1)) {
             var _ =
@@ -79,23 +79,20 @@ public enum RoleKind {
                             "kafka.bootstrapServers", () -> DiskEndpoint.parse(broker.strip()));
         }
         Traces.check(config.traces());
-        Map.of(
-                        "schema.registry.url", config.schema().registry().url(),
-                        "traces.endpoint", config.traces().endpoint(),
-                        "gateway.console", config.gateway().console(),
-                        "console.gateway", config.console().gateway(),
-                        "console.publicEndpoint", config.console().publicEndpoint(),
-                        "console.oidcIssuer", config.console().oidcIssuer())
-                .forEach(Setting::checkPort);
-        switch (this) {
-            case BROKER -> BrokerServer.check(config.broker());
-            case METADATA -> PlacementRole.check(config);
-            case DISK -> DiskRole.check(config);
-            case GATEWAY -> GatewayRole.check(config);
-            case WORKER -> WorkerRole.check(config);
-            case CONSOLE -> ConsoleRole.check(config);
-            case PROJECTION -> ProjectionRole.check(config.projection());
-            case RELAY, REPAIR -> {} // The types and bounds of their keys suffice.
+        if (!Collections.disjoint(kinds, List.of(GATEWAY, WORKER, CONSOLE))) {
+            var _ = ConfiguredTargets.of(config);
+        }
+        for (RoleKind kind : kinds) {
+            switch (kind) {
+                case BROKER -> BrokerServer.check(config.broker());
+                case METADATA -> PlacementRole.check(config);
+                case DISK -> DiskRole.check(config);
+                case GATEWAY -> GatewayRole.check(config);
+                case WORKER -> WorkerRole.check(config);
+                case CONSOLE -> ConsoleRole.check(config);
+                case PROJECTION -> ProjectionRole.check(config.projection());
+                case RELAY, REPAIR -> {} // The types and bounds of their keys suffice.
+            }
         }
     }
 
@@ -105,7 +102,7 @@ public enum RoleKind {
      * @param onFailure receives the reason if the role stops unexpectedly
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
-        check(config);
+        check(List.of(this), config);
         // Not a static field: commands load this class before they choose the log destination.
         Logger log = LoggerFactory.getLogger(RoleKind.class);
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), log::info);

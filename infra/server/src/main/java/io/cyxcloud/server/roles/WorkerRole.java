@@ -12,7 +12,6 @@ import io.cyxcloud.jobs.engine.PollLoop;
 import io.cyxcloud.jobs.inventory.InventoryDelivery;
 import io.cyxcloud.jobs.migration.MigrationJob;
 import io.cyxcloud.jobs.migration.RemoteStore;
-import io.cyxcloud.jobs.notification.ConfiguredTargets;
 import io.cyxcloud.jobs.packing.BackgroundPacker;
 import io.cyxcloud.jobs.packing.PackerConfig;
 import io.cyxcloud.jobs.replication.ReplicationJob;
@@ -66,7 +65,6 @@ final class WorkerRole {
         var _ = ConsoleSection.gateway(config);
         var _ = GatewayRole.ingest(config.ingest());
         var _ = packer(config);
-        var _ = ConfiguredTargets.of(config);
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context)
