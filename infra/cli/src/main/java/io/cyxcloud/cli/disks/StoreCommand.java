@@ -9,7 +9,6 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
-import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.runtime.process.ProgressLines;
 import io.cyxcloud.runtime.scratch.Scratch;
 import io.cyxcloud.runtime.scratch.ScratchCodec;
@@ -24,7 +23,6 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -100,7 +98,7 @@ public final class StoreCommand implements Callable<Integer> {
     private boolean json;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         Terminal.requireAlone(spec, "--check", "SHARD", "--json");
         Terminal.requireAlone(spec, "--json", "SHARD");
         if (file != null && name == null) {
@@ -161,7 +159,7 @@ public final class StoreCommand implements Callable<Integer> {
     }
 
     private int dump(OfflineDiskInspector store, ShardId shard, PrintWriter out)
-            throws IOException {
+            throws IOException, InterruptedException {
         OfflineDiskInspector.Dump dump =
                 store.dump(shard)
                         .orElseThrow(
@@ -192,16 +190,16 @@ public final class StoreCommand implements Callable<Integer> {
         throw new OperatorException("invalid shard id '" + name + "': expected STREAM/CHUNK/INDEX");
     }
 
-    private static void write(ByteBuffer bytes, Path file) throws IOException {
-        FileChannel channel = OutputFiles.create(file);
-        try (channel) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        } catch (IOException e) {
-            PinnedFile.delete(file); // A part must not pass for the shard.
-            throw e;
-        }
+    private static void write(ByteBuffer bytes, Path file)
+            throws IOException, InterruptedException {
+        var _ =
+                OutputFiles.writeNew(
+                        file,
+                        channel -> {
+                            while (bytes.hasRemaining()) {
+                                channel.write(bytes);
+                            }
+                            return file;
+                        });
     }
 }

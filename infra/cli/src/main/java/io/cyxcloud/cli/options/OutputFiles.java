@@ -40,6 +40,28 @@ public final class OutputFiles {
                         });
     }
 
+    /** Writes the content of a new file. */
+    public interface Content<T> {
+        T writeTo(FileChannel channel) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Writes a file that must not exist, durably, and returns the content's result. If that fails,
+     * it deletes the file, so that a part never passes for the whole.
+     */
+    public static <T> T writeNew(Path file, Content<T> content, FileAttribute<?>... attributes)
+            throws IOException, InterruptedException {
+        FileChannel channel = create(file, attributes);
+        try (channel) {
+            T result = content.writeTo(channel);
+            channel.force(true);
+            return result;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            PinnedFile.delete(file);
+            throw e;
+        }
+    }
+
     /** Creates a file that must not exist, durably. The caller must close it. */
     public static FileChannel create(Path file, FileAttribute<?>... attributes) throws IOException {
         return PinnedFile.withParent(

@@ -20,7 +20,6 @@ import io.cyxcloud.server.roles.LogGuard;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,6 +112,9 @@ record Reconciliation(
             return Optional.empty();
         }
         long lostCount = saveLostChanges(kafka, file);
+        if (lostCount == 0) {
+            PinnedFile.delete(file);
+        }
         try {
             reconciliation.run(backup);
         } catch (IOException e) {
@@ -147,19 +149,18 @@ record Reconciliation(
     /** Saves the lost changes durably, because the rebuild deletes their events. */
     private long saveLostChanges(CyxConfig.Kafka kafka, Path file)
             throws IOException, InterruptedException {
-        long count;
-        try (FileChannel channel = OutputFiles.create(file, DurableFiles.OWNER_ONLY)) {
-            var lines = new PrintWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
-            count = LostChanges.find(kafka, lines::println, progress);
-            if (lines.checkError()) {
-                throw new OperatorException(
-                        "cannot write " + file + "; use --report for another file");
-            }
-            channel.force(true);
-        }
-        if (count == 0) {
-            PinnedFile.delete(file);
-        }
-        return count;
+        return OutputFiles.writeNew(
+                file,
+                channel -> {
+                    var lines =
+                            new PrintWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
+                    long count = LostChanges.find(kafka, lines::println, progress);
+                    if (lines.checkError()) {
+                        throw new OperatorException(
+                                "cannot write " + file + "; use --report for another file");
+                    }
+                    return count;
+                },
+                DurableFiles.OWNER_ONLY);
     }
 }
