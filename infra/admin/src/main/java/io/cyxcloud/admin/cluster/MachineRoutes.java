@@ -141,7 +141,9 @@ final class MachineRoutes {
         PeerAdmin admin = admin();
         Member member = Member.find(admin.roster(), name);
         ClusterLog log = ClusterLog.of(cluster);
-        setDraining(admin, member, false);
+        ClusterMap before = log.map();
+        member.checkCancel(node -> isLeaving(before, node));
+        member.draining().forEach(one -> setDraining(admin, one, false));
         ClusterMap map = log.map();
         cancel(log, member.diskIds().stream().filter(node -> isLeaving(map, node)).toList());
         return None.VALUE;

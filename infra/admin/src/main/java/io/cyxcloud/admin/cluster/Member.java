@@ -10,6 +10,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,32 @@ record Member(Roster roster, MachineEntry machine, @Nullable DiskEntry disk) {
                                 .formatted(machine.nameOf(one)));
             }
         }
+    }
+
+    /**
+     * Checks that it has a drain to cancel.
+     *
+     * @param isLeaving selects the disks that the cluster map has as draining or drained
+     */
+    void checkCancel(Predicate<DiskId> isLeaving) {
+        if (disk != null && machine.state() == MachineState.DRAINING) {
+            throw new OperatorException(
+                    "all of %1$s is draining: run 'cyxcloud machine drain --cancel %1$s'"
+                            .formatted(machine.name()));
+        }
+        if (draining().isEmpty() && diskIds().stream().noneMatch(isLeaving)) {
+            throw new OperatorException(name() + " is not draining");
+        }
+    }
+
+    /** Returns those of itself and its disks that the roster has as draining. */
+    List<Member> draining() {
+        return Stream.concat(
+                        Stream.of(this),
+                        disks().stream().map(one -> new Member(roster, machine, one)))
+                .distinct()
+                .filter(Member::isDraining)
+                .toList();
     }
 
     /**

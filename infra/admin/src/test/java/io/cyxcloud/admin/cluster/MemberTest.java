@@ -1,5 +1,6 @@
 package io.cyxcloud.admin.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.events.value.DiskId;
@@ -11,6 +12,7 @@ import io.cyxcloud.machine.core.MachineEntry;
 import io.cyxcloud.machine.core.MachineState;
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.machine.core.Roster;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -34,6 +36,26 @@ class MemberTest {
         Member.find(moved, "m2").checkDrained(_ -> true);
         assertThatThrownBy(() -> Member.find(moved, "m2").checkDrained(new DiskId("m2-d1")::equals))
                 .hasMessageContaining("not drained");
+    }
+
+    @Test
+    void onlyADrainCanBeCancelled() {
+        Roster roster = machines(3);
+        for (String name : List.of("m2", "m2-d1")) {
+            assertThatThrownBy(() -> Member.find(roster, name).checkCancel(_ -> false))
+                    .hasMessage(name + " is not draining");
+            Member.find(roster, name).checkCancel(new DiskId("m2-d1")::equals); // interrupted
+        }
+
+        Roster both =
+                roster.withMachine(2, one -> one.withState(MachineState.DRAINING))
+                        .withMachine(
+                                2, one -> one.withDisk(2, d -> d.withState(DiskState.DRAINING)));
+        assertThatThrownBy(() -> Member.find(both, "m2-d2").checkCancel(_ -> true))
+                .hasMessageContaining("--cancel m2'");
+        assertThat(Member.find(both, "m2").draining())
+                .map(Member::name)
+                .containsExactly("m2", "m2-d2");
     }
 
     @Test

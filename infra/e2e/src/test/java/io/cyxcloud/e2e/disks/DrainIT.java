@@ -92,6 +92,8 @@ class DrainIT {
                             .map(DiskId::value)
                             .max(Comparator.naturalOrder())
                             .orElseThrow();
+            String[] cancel = {"machine", "drain", "--cancel", victim, cluster.option()};
+            assertThat(Commands.output(1, cancel)).contains(victim + " is not draining");
             var _ = Commands.output("machine", "drain", victim, cluster.option());
             assertThat(chunkEvents.repairs(chunks))
                     .isNotEmpty()
