@@ -177,6 +177,9 @@ class CyxCloudTest {
                                 "keys --retired --key-file file",
                                 "topics create --script",
                                 "purges --timeout 1",
+                                "machine maintenance m1-d1 --end --for 1h",
+                                "pki renew --role disk --name n1 --within-days 1",
+                                "log export --to backup --every 1",
                                 "purges --now --json",
                                 "role janitor"))
                 .allMatch(line -> run(line.split(" ", -1)) == 2);

@@ -134,8 +134,7 @@ public final class MachineCommand implements Callable<Integer> {
                     String duration,
             @Option(names = "--end", description = "End maintenance now.") boolean end)
             throws IOException, InterruptedException {
-        Terminal.requireAlone(
-                spec.commandLine().getParseResult().subcommand().commandSpec(), "--end", "--for");
+        Terminal.requireAlone(spec, "--end", "--for");
         if (end) {
             var _ = options.call(ClusterApi.END_MAINTENANCE, new ClusterApi.DiskName(name));
             Terminal.write(spec, name + " is back in service\n");

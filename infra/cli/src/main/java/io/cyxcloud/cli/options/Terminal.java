@@ -7,6 +7,7 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -85,9 +86,14 @@ public final class Terminal {
                 .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     }
 
-    /** Throws a usage error if an option is given together with any of the others. */
+    /**
+     * Throws a usage error if an option is given together with any of the others.
+     *
+     * @param spec the command that runs, or the class of its method
+     */
     public static void requireAlone(CommandSpec spec, String option, String... others) {
-        var given = spec.commandLine().getParseResult();
+        CommandLine command = spec.commandLine().getParseResult().asCommandLineList().getLast();
+        var given = command.getParseResult();
         for (String other : others) {
             boolean isGiven =
                     other.startsWith("-")
@@ -95,8 +101,7 @@ public final class Terminal {
                             : given.matchedPositionals().stream()
                                     .anyMatch(one -> one.paramLabel().equals(other));
             if (isGiven && given.hasMatchedOption(option)) {
-                throw new ParameterException(
-                        spec.commandLine(), option + " cannot be combined with " + other);
+                throw new ParameterException(command, option + " cannot be combined with " + other);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.ServerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.runtime.error.OperatorException;
@@ -119,6 +120,10 @@ public final class PkiCommand implements Callable<Integer> {
                                             + " many days (default: ${DEFAULT-VALUE}).")
                     int withinDays)
             throws IOException {
+        Terminal.requireAlone(spec, "--name", "--within-days");
+        if (withinDays < 0) {
+            throw new OperatorException("--within-days must not be negative");
+        }
         AuthorityAccess access = authority.access();
         if (access.server().isPresent()) {
             throw new OperatorException(

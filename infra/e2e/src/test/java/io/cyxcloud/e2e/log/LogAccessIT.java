@@ -180,7 +180,7 @@ class LogAccessIT {
             await().atMost(TIMEOUT).until(() -> responds(admin));
             assertThat(authority.revoke(disk)).isOne();
             awaitRejected(admin);
-            var _ = authority.renew(disk);
+            var _ = authority.issue(disk, List.of());
             await().atMost(TIMEOUT).until(() -> responds(admin));
         }
     }

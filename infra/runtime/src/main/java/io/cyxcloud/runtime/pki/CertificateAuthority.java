@@ -266,11 +266,20 @@ public final class CertificateAuthority {
     /**
      * Reissues a subject's certificate with a new key for the same hosts. The previous certificate
      * stays valid until it expires, so running processes are not interrupted.
+     *
+     * @throws OperatorException if the subject has none, or was revoked
      */
     public TlsFiles renew(PeerIdentity subject) throws IOException {
         Path file = files(subject).certificate();
         if (!Files.exists(file)) {
             throw new OperatorException(subject + " has no certificate in " + directory);
+        }
+        // A rotation drops the records of revoked certificates, and leaves their files.
+        if (issued().stream()
+                .noneMatch(each -> each.subject().equals(subject) && !each.revoked())) {
+            throw new OperatorException(
+                    subject
+                            + " was revoked, or its CA was retired; to admit it again, run 'cyxcloud pki issue'");
         }
         try {
             var names = PemFiles.readCertificate(file).getSubjectAlternativeNames();

@@ -86,6 +86,21 @@ class CertificateAuthorityTest {
     }
 
     @Test
+    void aRotationDoesNotLetARevokedSubjectBeRenewed() throws Exception {
+        Path pki = directory.resolve("pki");
+        CertificateAuthority old = CertificateAuthority.create(pki, Clock.systemUTC());
+        old.issue(DISK, List.of());
+        old.revoke(DISK);
+        for (var phase :
+                List.of(RotationPhase.TRUST, RotationPhase.REISSUE, RotationPhase.RETIRE)) {
+            assertThat(new AuthorityRotation(pki, Clock.systemUTC()).run(phase)).isEmpty();
+        }
+        CertificateAuthority next = CertificateAuthority.open(pki, Clock.systemUTC());
+        assertThatThrownBy(() -> next.renew(DISK)).hasMessageContaining("pki issue");
+        assertThat(next.issue(DISK, List.of())).isEqualTo(next.renew(DISK));
+    }
+
+    @Test
     void revokesAllCertificatesOfSubject() throws Exception {
         Path pki = directory.resolve("pki");
         CertificateAuthority authority = CertificateAuthority.create(pki, Clock.systemUTC());
@@ -96,6 +111,7 @@ class CertificateAuthorityTest {
         assertThat(authority.issued()).hasSize(3).noneMatch(IssuedCertificate::revoked);
         assertThat(authority.revoke(DISK)).isEqualTo(2);
         assertThat(authority.revoke(DISK)).isZero();
+        assertThatThrownBy(() -> authority.renew(DISK)).hasMessageContaining("was revoked");
         assertThatThrownBy(() -> authority.revoke(new PeerIdentity(PeerRole.ANALYST, "g1")))
                 .hasMessageContaining("no certificate was issued to cyx://analyst/g1");
         assertThat(CertificateAuthority.open(pki, Clock.systemUTC()).issued())
