@@ -8,6 +8,7 @@ import io.cyxcloud.billing.usage.core.StatementMatch;
 import io.cyxcloud.billing.usage.core.UsageStatement;
 import io.cyxcloud.cli.options.BrokerOptions;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.disk.DiskEvent.DiskJoined;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
@@ -25,8 +26,10 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +62,7 @@ public final class UsageCommand implements Callable<Integer> {
         @Option(
                 names = "--tenant",
                 paramLabel = "USER",
-                description = "Show only this user's usage, by day.")
+                description = "Show only this tenant's usage, by day.")
         private @Nullable String tenant;
 
         @Option(
@@ -108,8 +111,17 @@ public final class UsageCommand implements Callable<Integer> {
         if (open) {
             statements.addAll(all.provisional(YearMonth.parse(prefix), System.currentTimeMillis()));
         }
-        Map<String, String> names = userNames(kafka);
+        List<UserCreated> users = users(kafka);
+        Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
+        users.forEach(user -> names.put(user.ownerId(), user.name()));
         List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
+        if (lines.isEmpty() && account != null) {
+            if (account.disk != null) {
+                requireDisk(kafka, account.disk);
+            } else if (account.tenant != null) {
+                requireTenant(users, account.tenant);
+            }
+        }
         Terminal.write(spec, text(lines, names));
         List<Day> missing = all.missing(closed, YearMonth.parse(prefix));
         if (!missing.isEmpty()) {
@@ -159,18 +171,54 @@ public final class UsageCommand implements Callable<Integer> {
                                 || names.getOrDefault(usage.account(), "").equals(tenant));
     }
 
-    /** Returns user names by owner id, including deleted users. */
-    private static Map<String, String> userNames(KafkaAccess kafka) {
-        Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
+    /** Returns all users, including deleted ones. */
+    private static List<UserCreated> users(KafkaAccess kafka) {
+        List<UserCreated> users = new ArrayList<>();
         new UsageLog(kafka)
                 .readAll(
                         List.of(Topics.IDENTITY_EVENTS),
                         entry -> {
                             if (entry.value() instanceof UserCreated created) {
-                                names.put(created.ownerId(), created.name());
+                                users.add(created);
                             }
                         });
-        return names;
+        return users;
+    }
+
+    private static void requireTenant(List<UserCreated> users, String name) {
+        if (name.equals(ROOT) || name.equals(RootCredentials.OWNER_ID)) {
+            return;
+        }
+        List<UserCreated> named =
+                users.stream()
+                        .filter(user -> user.name().equals(name) || user.ownerId().equals(name))
+                        .toList();
+        if (named.isEmpty()) {
+            throw new OperatorException(
+                    "there is no tenant " + name + "; 'cyxcloud user' lists the users");
+        }
+        if (named.stream().noneMatch(UserCreated::tenant)) {
+            throw new OperatorException(
+                    name
+                            + " is a member of root's account, and has no usage of its own; use --tenant root");
+        }
+    }
+
+    /** Accepts removed disks too. */
+    private static void requireDisk(KafkaAccess kafka, String name) {
+        Set<String> disks = new HashSet<>();
+        new UsageLog(kafka)
+                .readAll(
+                        List.of(Topics.DISK_EVENTS),
+                        entry -> {
+                            if (entry.value() instanceof DiskJoined joined) {
+                                disks.add(joined.disk().value());
+                            }
+                        });
+        if (!disks.contains(name)) {
+            throw new OperatorException(
+                    "there is no disk " + name + "; 'cyxcloud machine --disks' lists the disks");
+        }
     }
 
     @Command(

@@ -55,6 +55,26 @@ class UsageIT {
                 });
     }
 
+    @Test
+    void anUnknownAccountIsAnErrorAndAnIdleOneIsNot() {
+        var _ = Commands.output("user", "create", "usage-member", cluster.option());
+        var _ = Commands.output("user", "create", "usage-idle", "--tenant", cluster.option());
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> assertThat(report(0, "--tenant=usage-idle")).contains("total"));
+        assertThat(report(0, "--tenant=root")).contains("total");
+        assertThat(report(0, "--disk=m1-d1")).contains("total");
+
+        assertThat(report(1, "--tenant=usage-member")).contains("--tenant root");
+        assertThat(report(1, "--tenant=nobody")).contains("no tenant").doesNotContain("total");
+        assertThat(report(1, "--disk=m9-d9")).contains("no disk").doesNotContain("total");
+    }
+
+    private String report(int exitCode, String account) {
+        return Commands.output(exitCode, "usage", "--month=2020-01", account, cluster.option());
+    }
+
     /** Returns today's usage of tenants and disks. */
     private List<JsonNode> usage(String... account) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("usage", "--open", "--json", "--data"));
