@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.setup;
 
 import io.cyxcloud.cli.options.BrokerOptions;
+import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.events.codec.RegistryUnavailableException;
 import io.cyxcloud.events.codec.SchemaBundle;
 import io.cyxcloud.events.log.LoggedSchemas;
@@ -19,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Plans, creates and lists the event log's topics on the brokers. */
 @Command(
@@ -30,6 +33,7 @@ import picocli.CommandLine.Option;
 public final class TopicsCommand implements Callable<Integer> {
     private static final String PRINCIPALS = "User:cyx-" + TopicPlan.ROLE;
 
+    @Spec private CommandSpec spec;
     @Mixin private BrokerOptions cluster;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
@@ -48,9 +52,9 @@ public final class TopicsCommand implements Callable<Integer> {
                                             topic.description()))
                             .toList();
             if (json) {
-                System.out.print(EventJson.lines(rows));
+                Terminal.write(spec, EventJson.lines(rows));
             } else {
-                rows.forEach(row -> System.out.println(row.text()));
+                rows.forEach(row -> Terminal.print(spec, row.text()));
             }
         }
         return 0;
@@ -105,7 +109,7 @@ public final class TopicsCommand implements Callable<Integer> {
                         "--dry-run cannot be combined with --new-cluster, --bootstrap or --data");
             }
             TopicPlan plan = new TopicPlan(options.settings().load().kafka(), dryRun.principals);
-            System.out.print(dryRun.script ? plan.script() : plan.tables());
+            Terminal.write(spec, dryRun.script ? plan.script() : plan.tables());
             return 0;
         }
         CyxConfig.Kafka kafka = options.loadWithConfiguredWait().kafka();
@@ -113,30 +117,32 @@ public final class TopicsCommand implements Callable<Integer> {
         try (BrokerLink broker = new BrokerLink(kafka)) {
             broker.awaitBroker();
             created = broker.createTopics();
-            created.forEach(name -> System.out.println("created " + name));
+            created.forEach(name -> Terminal.print(spec, "created " + name));
             if (created.isEmpty()) {
-                System.out.println("all topics exist");
+                Terminal.print(spec, "all topics exist");
             }
         }
         publishSchemas(kafka);
         if (isNewCluster) {
-            System.out.println(
+            Terminal.print(
+                    spec,
                     LogGuard.declareNewCluster(BrokerLink.access(kafka))
                             ? "the log begins a new cluster"
                             : "the log already belongs to a cluster");
         } else if (created.contains(Topics.LOG_BINDINGS.name())) {
-            System.out.println(
+            Terminal.print(
+                    spec,
                     "the log is empty, and is not served yet. For a new cluster, repeat this"
                             + " command with --new-cluster. For a lost log, run 'cyxcloud recover'");
         }
         return 0;
     }
 
-    private static void publishSchemas(CyxConfig.Kafka kafka) {
+    private void publishSchemas(CyxConfig.Kafka kafka) {
         try {
             int publishedCount =
                     new LoggedSchemas(BrokerLink.access(kafka)).publish(SchemaBundle.events());
-            System.out.println("the log has all schemas, " + publishedCount + " of them new");
+            Terminal.print(spec, "the log has all schemas, " + publishedCount + " of them new");
         } catch (RegistryUnavailableException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }

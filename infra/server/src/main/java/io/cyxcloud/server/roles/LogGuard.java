@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
@@ -56,16 +57,18 @@ public final class LogGuard implements AutoCloseable {
     /**
      * Declares that the log on the brokers begins a new cluster. Blocking.
      *
-     * @return false, having changed nothing, if the log was declared or restored before
+     * @return false if the log already belongs to a cluster
      * @throws LogUnavailableException if the log cannot be read or written
      */
     public static boolean declareNewCluster(KafkaAccess kafka) throws InterruptedException {
         if (read(kafka).isDeclared()) {
             return false;
         }
+        var isUsed = new AtomicBoolean(); // Servers use their log without declaring it.
+        EventTail.readAll(kafka, Topics.CLUSTER_MAP, (_, _, _) -> isUsed.set(true));
         var created = List.of(new LogCreated(System.currentTimeMillis()));
         LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, created, _ -> RecordKeys.ofText("new"));
-        return true;
+        return !isUsed.get();
     }
 
     /**
