@@ -151,7 +151,7 @@ public final class DisasterDrill {
             CyxConfig config = machine.operatorConfig().load();
             List<BackupStore> backups =
                     fromExport
-                            ? List.of(ArchiveLocation.open(export, config, false), disks)
+                            ? List.of(ArchiveLocation.open(export, config), disks)
                             : List.of(disks);
             // The export is older than the disks' backup.
             var recovery =
@@ -204,12 +204,13 @@ public final class DisasterDrill {
         objects.write(bucket, "second", objectCount - objectCount / 2);
         ReplayEnd end;
         List<PartitionDigest> digests;
+        ArchiveLocation.prepare(export, config, progress);
         try (DiskBackup nodes = DiskBackup.ofCluster(config);
                 ExportSession session =
                         new ExportSession(
                                 kafka,
                                 nodes,
-                                ArchiveLocation.open(export, config, true),
+                                ArchiveLocation.open(export, config),
                                 _ -> {},
                                 progress)) {
             StepManifest exported = session.run(false).orElseThrow();

@@ -54,7 +54,8 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--to",
             required = true,
             paramLabel = "LOCATION",
-            description = "Directory or s3://BUCKET/PREFIX. Use one location per cluster.")
+            description =
+                    "Directory or s3://BUCKET/PREFIX outside the cluster. Use one location per cluster.")
     private String location;
 
     @Option(names = "--follow", description = "Keep exporting new records until Ctrl-C.")
@@ -96,11 +97,17 @@ public final class ExportCommand implements Callable<Integer> {
                     spec.commandLine(), "--every and --verify-every must be at least 1");
         }
         CyxConfig config = broker.awaitCluster("log");
-        BackupStore target = ArchiveLocation.open(location, config, true);
+        BackupStore target = ArchiveLocation.open(location, config);
         try (DiskBackup cluster = DiskBackup.ofCluster(config);
                 var _ = follow ? Readers.join(BrokerLink.access(config.kafka()), "export") : null) {
+            boolean isPrepared = false;
             do {
                 try {
+                    if (!isPrepared) {
+                        ArchiveLocation.prepare(
+                                location, config, line -> Terminal.note(spec, line));
+                        isPrepared = true;
+                    }
                     export(config, cluster, target);
                 } catch (LogUnavailableException | KafkaException | IOException e) {
                     if (!follow) {

@@ -366,7 +366,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private List<BackupStore> backups(CyxConfig config, DiskBackup onDisks) throws IOException {
         List<BackupStore> backups = new ArrayList<>();
         if (export != null) {
-            backups.add(ArchiveLocation.open(export, config, false));
+            backups.add(ArchiveLocation.open(export, config));
         }
         if (!directories.isEmpty() || !nodes.isEmpty()) {
             backups.add(onDisks);

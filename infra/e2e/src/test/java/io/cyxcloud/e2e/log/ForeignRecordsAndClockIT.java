@@ -148,8 +148,7 @@ class ForeignRecordsAndClockIT {
         try (TestBroker other =
                 TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
             BackupStore files =
-                    ArchiveLocation.open(
-                            export, cluster.configuration(PeerRole.OPERATOR).load(), true);
+                    ArchiveLocation.open(export, cluster.configuration(PeerRole.OPERATOR).load());
             RestorePlan plan = RestorePlanner.choose(files, null, _ -> {});
             new LogRestore(other.kafka(), _ -> {}).run(plan, plan::readRecords, List.of(files));
             KafkaAccess imported = other.access();

@@ -310,7 +310,7 @@ class DisasterIT {
         String[] verify = {"recover", "--from=" + export, "--dry-run", cluster.option()};
         BackupStore files =
                 ArchiveLocation.open(
-                        export.toString(), cluster.configuration(PeerRole.OPERATOR).load(), false);
+                        export.toString(), cluster.configuration(PeerRole.OPERATOR).load());
         for (int round = 0; round < 2; round++) {
             assertThat(LogBackup.logs(files).getFirst().generation()).isZero();
             var _ = Commands.output("log", "checkpoint", cluster.option());

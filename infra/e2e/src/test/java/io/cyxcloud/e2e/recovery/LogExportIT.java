@@ -28,8 +28,10 @@ import io.cyxcloud.ingest.keys.KeySet;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.shardstore.protocol.PeerRole;
+import io.cyxcloud.testkit.cluster.CommandProcess;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.SharedCluster;
+import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestCluster;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.archive.BucketBackupStore;
@@ -39,6 +41,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,22 +115,65 @@ class LogExportIT {
         Thread export = follow(to, output, "--verify-every=1");
         try {
             await().atMost(STEP_TIMEOUT).until(() -> completeStepCount(output) >= 1);
-            try (Stream<Path> files = Files.walk(to)) {
-                for (Path file : files.filter(one -> one.toString().endsWith(".avro")).toList()) {
-                    Files.write(file, new byte[1]);
-                }
-            }
-            int before = output.getBuffer().length();
+            // A repair may delete files meanwhile.
+            await().atMost(STEP_TIMEOUT).ignoreExceptions().until(() -> damage(to) > 0);
             // It repairs the export if the cluster has a checkpoint, and asks for one otherwise.
             await().atMost(STEP_TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(output.toString().substring(before))
-                                    .containsAnyOf(
-                                            "copying checkpoint", "No checkpoint can be copied"));
+                    .until(() ->
+                            output.toString().contains("No checkpoint can be copied")
+                                    || isRestorable(to));
         } finally {
             export.interrupt();
             assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
+    }
+
+    private static int damage(Path export) throws IOException {
+        try (Stream<Path> all = Files.walk(export)) {
+            List<Path> files = all.filter(one -> one.toString().endsWith(".avro")).toList();
+            for (Path file : files) {
+                Files.write(file, new byte[1], StandardOpenOption.TRUNCATE_EXISTING);
+            }
+            return files.size();
+        }
+    }
+
+    private boolean isRestorable(Path export) {
+        String[] verify = {"recover", "--from=" + export, "--dry-run", cluster.option()};
+        return Commands.run(new StringWriter(), verify) == 0;
+    }
+
+    @Test
+    void anExportInsideTheClusterIsRefused(TestBucketClient objects) throws IOException {
+        Path disk = cluster.diskDirectory(cluster.diskNames().getFirst());
+        Path link = Files.createSymbolicLink(directory.resolve("link"), disk);
+        for (Path root : List.of(disk, link)) {
+            String to = "--to=" + root.resolve("a/backup");
+            assertThat(Commands.output(1, "log", "export", to, cluster.option()))
+                    .contains("would be lost with it");
+        }
+        assertThat(disk.resolve("a")).doesNotExist();
+
+        String script =
+                "AWS_ENDPOINT_URL=$1 AWS_ACCESS_KEY_ID=$2 AWS_SECRET_ACCESS_KEY=$3 \"$0\" log export --follow --to s3://$4/log \"$5\"";
+        try (var export =
+                CommandProcess.script(
+                        directory.resolve("export.out"),
+                        script,
+                        cluster.endpoint().toString(),
+                        cluster.root().accessKey(),
+                        cluster.root().secret(),
+                        objects.name(),
+                        cluster.option())) {
+            assertThat(export.awaitExitCode()).as("%s", export.output()).isOne();
+            assertThat(export.output()).contains("is a bucket of this cluster");
+        }
+    }
+
+    @Test
+    void aServersLogIsNotReportedAsNew() {
+        assertThat(Commands.output("topics", "create", "--new-cluster", cluster.option()))
+                .contains("already belongs to a cluster");
     }
 
     private Thread follow(Path to, StringWriter output, String... options) {
@@ -252,8 +298,7 @@ class LogExportIT {
         BackupStore followed =
                 ArchiveLocation.open(
                         directory.resolve("followed").toString(),
-                        cluster.configuration(PeerRole.OPERATOR).load(),
-                        false);
+                        cluster.configuration(PeerRole.OPERATOR).load());
         assertThat(RestorePlanner.choose(followed, null, _ -> {}).steps()).hasSizeGreaterThan(1);
     }
 

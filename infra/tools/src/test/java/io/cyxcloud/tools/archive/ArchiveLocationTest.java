@@ -22,7 +22,7 @@ class ArchiveLocationTest {
         Path link = Files.createSymbolicLink(export.resolve("logs"), other);
         Files.setAttribute(link, "unix:uid", 65_534, LinkOption.NOFOLLOW_LINKS);
         for (Path location : new Path[] {export, link}) {
-            assertThatThrownBy(() -> ArchiveLocation.open(location.toString(), config, false))
+            assertThatThrownBy(() -> ArchiveLocation.open(location.toString(), config))
                     .hasMessageContaining("another user controls the link");
         }
     }
@@ -30,8 +30,8 @@ class ArchiveLocationTest {
     @Test
     void rootOnlyReadsAnotherUsersExport(@TempDir Path export) throws IOException {
         Files.setAttribute(Files.createDirectory(export.resolve("logs")), "unix:uid", 65_534);
-        var _ = ArchiveLocation.open(export.toString(), config, false);
-        assertThatThrownBy(() -> ArchiveLocation.open(export.toString(), config, true))
+        var _ = ArchiveLocation.open(export.toString(), config);
+        assertThatThrownBy(() -> ArchiveLocation.prepare(export.toString(), config, _ -> {}))
                 .hasMessageContaining("run the command as that user");
     }
 }
