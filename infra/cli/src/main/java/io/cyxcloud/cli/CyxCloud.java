@@ -60,6 +60,7 @@ import io.cyxcloud.runtime.config.ConfigException;
 import io.cyxcloud.runtime.config.Spelling;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.process.ClassArchive;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.runtime.process.VectorModule;
 import java.io.PrintWriter;
@@ -250,7 +251,7 @@ public final class CyxCloud {
             last = last.subcommand();
         }
         requireNoEmptyArgument(last);
-        requireTrustedLinks(last);
+        requireUsablePaths(last);
         // `cyxcloud` and `cyxcloud bucket` have no action of their own, so print the usage
         Object command = last.commandSpec().userObject();
         boolean callable = command instanceof Runnable || command instanceof Callable;
@@ -285,18 +286,18 @@ public final class CyxCloud {
         }
     }
 
-    /** Another user must not choose where a command reads or writes. */
-    private static void requireTrustedLinks(ParseResult command) {
+    /** Neither another user nor a mistaken URL may choose where a command reads or writes. */
+    private static void requireUsablePaths(ParseResult command) {
         try {
             for (ArgSpec argument : command.commandSpec().args()) {
                 Object value = argument.getValue();
                 for (Object one : value instanceof List<?> all ? all : Arrays.asList(value)) {
                     if (one instanceof Path path) {
-                        PinnedFile.requireTrustedLinks(path);
+                        PinnedFile.requireTrustedLinks(DirectoryTree.requireLocal(path));
                     }
                 }
             }
-        } catch (FileSystemException e) {
+        } catch (FileSystemException | OperatorException e) {
             throw new ExecutionException(command.commandSpec().commandLine(), e.getMessage(), e);
         }
     }

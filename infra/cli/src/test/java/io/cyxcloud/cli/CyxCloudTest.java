@@ -191,6 +191,19 @@ class CyxCloudTest {
     }
 
     @Test
+    void aUrlIsNeverTakenForAPath() {
+        for (String line :
+                List.of(
+                        "salvage disk --to s3://bucket",
+                        "recover --report s3://bucket/report",
+                        "join-token --to https://host/token")) {
+            err.getBuffer().setLength(0);
+            assertThat(run(line.split(" ", -1))).as(line).isOne();
+            assertThat(err.toString()).contains("expected a local path");
+        }
+    }
+
+    @Test
     void rejectsArgumentsBeforeASubcommand() {
         assertThat(run("usage", "--month", "2026-12", "close")).isEqualTo(2);
         assertThat(err.toString()).contains("--month cannot precede 'close'");

@@ -11,6 +11,7 @@ import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.json.EventJson;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.tools.salvage.DirectoryTarget;
 import io.cyxcloud.tools.salvage.EndpointTarget;
 import io.cyxcloud.tools.salvage.Salvage;
@@ -116,6 +117,9 @@ public final class SalvageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (!to.equals(TransferLocation.S3_SCHEME)) {
+            var _ = DirectoryTree.requireLocal(Path.of(to));
+        }
         PrintWriter err = spec.commandLine().getErr();
         directories.forEach(Disk::requireReadable);
         List<Path> disks = OfflineDisks.findDisks(directories, err::println);

@@ -36,6 +36,21 @@ public final class DirectoryTree {
     }
 
     /**
+     * Returns a path that an operator gave.
+     *
+     * @throws OperatorException if it is a URL or {@code HOST:/PATH}, which would otherwise become
+     *     a directory below the working one
+     */
+    public static Path requireLocal(Path path) {
+        if (path.toString().matches("(?is)s3:.*|[^/]+:/.*")) {
+            throw new OperatorException(
+                    "expected a local path, but got one that starts with '%1$s'. See --help for the supported locations, or write './%1$s' for a local name"
+                            .formatted(path.getName(0)));
+        }
+        return path;
+    }
+
+    /**
      * Returns an absolute path to the same file, without {@code .} and {@code ..}. Unlike {@link
      * Path#normalize}, it follows a link that precedes {@code ..}, as the kernel does. If that link
      * is broken or untrusted, the dots remain, and the path fails where it is used.

@@ -2,6 +2,7 @@ package io.cyxcloud.server.machine;
 
 import io.cyxcloud.machine.core.PortBlock;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class DiskArguments {
                 throw new OperatorException(
                         "expected at most %d directories".formatted(PortBlock.DISKS_MAX));
             }
-            directories.add(Path.of(pattern));
+            directories.add(DirectoryTree.requireLocal(Path.of(pattern)));
             return;
         }
         String from = range.group(1);

@@ -143,6 +143,7 @@ class ServerEnvironmentTest {
         "d{1...999999999999}, at most",
         "{1...9}/{1...9}, at most",
         "http://host{1...4}/data, --join",
+        "host:/data, expected a local path",
         "other, MINIO_VOLUMES"
     })
     void badDirectoriesAreRejected(String argument, String message) {

@@ -2,6 +2,7 @@ package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -56,7 +57,9 @@ public sealed interface TransferLocation {
             throw new OperatorException(
                     "'-' is not standard input or output here. Print an object with 'cyxcloud cat', or name a file with ./-");
         }
-        return text.startsWith(S3_SCHEME) ? remote(text) : new Local(Path.of(text));
+        return text.startsWith(S3_SCHEME)
+                ? remote(text)
+                : new Local(DirectoryTree.requireLocal(Path.of(text)));
     }
 
     static Remote remote(String text) {

@@ -7,6 +7,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TransferLocationTest {
@@ -17,6 +18,17 @@ class TransferLocationTest {
         assertThat(TransferLocation.parse("a/b")).isEqualTo(new Local(Path.of("a/b")));
         assertThatThrownBy(() -> TransferLocation.parse("s3:///a"))
                 .isInstanceOf(OperatorException.class);
+    }
+
+    @Test
+    void anotherRemoteLocationIsNotAFileName() {
+        for (String text :
+                List.of("S3://b/k", "s3:/b", "s3:b", "https://host/b", "file:///a", "me@host:/a")) {
+            assertThatThrownBy(() -> TransferLocation.parse(text))
+                    .hasMessageContaining("expected a local path");
+            assertThat(TransferLocation.parse("./" + text)).isInstanceOf(Local.class);
+        }
+        assertThat(TransferLocation.parse("12:30/a")).isInstanceOf(Local.class);
     }
 
     @Test
