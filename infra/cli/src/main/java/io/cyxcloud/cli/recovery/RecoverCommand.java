@@ -38,6 +38,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -223,10 +224,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 nodes.isEmpty()
                         ? DiskBackup.ofDisks(config, directories, dryRun, this::progress)
                         : DiskBackup.ofRunning(config, endpoints())) {
-            if (restore(config, backup, List.of(), brokers)) {
-                progress(
-                        "Next: delete the data directory of each repair role, and start all roles.");
-            }
+            String next = "delete the data directory of each repair role, and start all roles.";
+            restore(config, backup, List.of(), brokers).ifPresent(result -> announce(result, next));
         }
     }
 
@@ -298,14 +297,15 @@ public final class RecoverCommand implements Callable<Integer> {
                         machine.startEmptyLog(recovery);
                         return ForeignReplicas.directories(members, machine.roster());
                     };
-            if (restoreServer(config, disks, members, machine.roster(), brokers)) {
+            var result = restoreServer(config, disks, members, machine.roster(), brokers);
+            if (result.isPresent()) {
                 machine.finishRecovery();
-                progress("Next: start 'cyxcloud server' on every machine.");
+                announce(result.get(), "start 'cyxcloud server' on every machine.");
             }
         }
     }
 
-    private boolean restoreServer(
+    private Optional<LogRecovery.Report> restoreServer(
             CyxConfig config, List<Disk> disks, List<Disk> members, Roster roster, Brokers brokers)
             throws IOException, InterruptedException {
         List<Path> replicas =
@@ -320,8 +320,8 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns false after a dry run. */
-    private boolean restore(
+    /** Returns empty after a dry run. */
+    private Optional<LogRecovery.Report> restore(
             CyxConfig config, DiskBackup onDisks, List<Path> replicas, Brokers brokers)
             throws IOException, InterruptedException {
         LogRecovery recovery =
@@ -353,14 +353,17 @@ public final class RecoverCommand implements Callable<Integer> {
             if (!plan.damage().isEmpty()) {
                 throw new OperatorException("files are damaged, but the plan does not need them");
             }
-            return false;
+            return Optional.empty();
         }
-        LogRecovery.Report result = recovery.run(brokers.start());
+        return Optional.of(recovery.run(brokers.start()));
+    }
+
+    private void announce(LogRecovery.Report result, String nextStep) {
         Terminal.print(spec, json ? EventJson.render(result) : "Restored:\n" + result);
         progress(
                 "The shards of lost writes are deleted after 8 days. Until then,"
                         + " 'cyxcloud salvage' can read them, and purges wait for them.");
-        return true;
+        progress("Next: " + nextStep);
     }
 
     private List<BackupStore> backups(CyxConfig config, DiskBackup onDisks) throws IOException {

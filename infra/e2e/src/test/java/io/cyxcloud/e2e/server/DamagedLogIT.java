@@ -75,6 +75,13 @@ class DamagedLogIT {
             server.start(options);
             assertThat(server.awaitExitCode()).isNotZero();
             assertThat(server.output()).contains("has not finished", "cyxcloud recover --damaged");
+            List<String> resuming = new ArrayList<>(options);
+            resuming.addAll(List.of("--resume=m1-d1", "--accept-loss"));
+            server.start(resuming);
+            assertThat(server.awaitExitCode()).isNotZero();
+            assertThat(server.output())
+                    .contains("has not finished")
+                    .doesNotContain("cannot resume");
 
             TestServer.Result recovery =
                     server.run("recover", "--yes", "--damaged", disk.toString());

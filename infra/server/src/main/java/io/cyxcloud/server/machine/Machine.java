@@ -274,8 +274,11 @@ public final class Machine implements AutoCloseable {
 
     /**
      * Returns the surviving disks if this start may give up acknowledged records, otherwise none.
+     *
+     * @throws OperatorException if their log is that of an unfinished recovery
      */
     public List<Disk> survivorsOfLoss() {
+        Recovery.requireFinished(files.disks().healthy());
         return options.acceptsLoss() && !new Resume(options.resume()).isDeclared(roster())
                 ? files.disks().healthy()
                 : List.of();
