@@ -89,7 +89,7 @@ public final class Terminal {
     /**
      * Throws a usage error if an option is given together with any of the others.
      *
-     * @param spec the command that runs, or the class of its method
+     * @param spec the running command, or one of its parents
      */
     public static void requireAlone(CommandSpec spec, String option, String... others) {
         CommandLine command = spec.commandLine().getParseResult().asCommandLineList().getLast();

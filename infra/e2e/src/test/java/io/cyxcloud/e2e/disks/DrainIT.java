@@ -92,8 +92,6 @@ class DrainIT {
                             .map(DiskId::value)
                             .max(Comparator.naturalOrder())
                             .orElseThrow();
-            String[] cancel = {"machine", "drain", "--cancel", victim, cluster.option()};
-            assertThat(Commands.output(1, cancel)).contains(victim + " is not draining");
             var _ = Commands.output("machine", "drain", victim, cluster.option());
             assertThat(chunkEvents.repairs(chunks))
                     .isNotEmpty()
@@ -114,6 +112,24 @@ class DrainIT {
                             .isEqualTo(TestBucketClient.content(key, size)));
             chunkEvents.await(chunks, "still fully redundant", ChunkComplete.class::isInstance);
             cluster.awaitHealthy(13);
+        }
+    }
+
+    @Test
+    void cancellingAMachinesDrainReturnsItsDrainingDisk(@TempDir Path directory) throws Exception {
+        try (MachineCluster cluster = MachineCluster.start(directory.resolve("data"), 4)) {
+            var operator = new MachineCommandRunner(cluster);
+            assertThat(operator.machine("drain", "--cancel", "m1-d4")).isOne();
+            assertThat(operator.output()).contains("m1-d4 is not draining");
+            assertThat(operator.machine("drain", "--no-wait", "m1-d4")).isZero();
+            assertThat(operator.machine()).isZero();
+            assertThat(operator.output()).containsPattern("m1-d4 +draining");
+
+            assertThat(operator.machine("drain", "--cancel", "m1")).as(operator.output()).isZero();
+            assertThat(operator.machine()).isZero();
+            assertThat(operator.output()).containsPattern("m1-d4 +active");
+            assertThat(operator.machine("drain", "--cancel", "m1")).isOne();
+            cluster.awaitHealthy(4);
         }
     }
 
