@@ -83,6 +83,9 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Mixin private BrokerOptions broker;
 
+    private boolean isChecked;
+    private boolean hasExported;
+
     @Override
     public Integer call() throws InterruptedException {
         var given = spec.commandLine().getParseResult();
@@ -100,14 +103,9 @@ public final class ExportCommand implements Callable<Integer> {
         BackupStore target = ArchiveLocation.open(location, config);
         try (DiskBackup cluster = DiskBackup.ofCluster(config);
                 var _ = follow ? Readers.join(BrokerLink.access(config.kafka()), "export") : null) {
-            boolean isPrepared = false;
             do {
                 try {
-                    if (!isPrepared) {
-                        ArchiveLocation.prepare(
-                                location, config, line -> Terminal.note(spec, line));
-                        isPrepared = true;
-                    }
+                    prepare(config);
                     export(config, cluster, target);
                 } catch (LogUnavailableException | KafkaException | IOException e) {
                     if (!follow) {
@@ -120,6 +118,20 @@ public final class ExportCommand implements Callable<Integer> {
             } while (follow && !spec.commandLine().getOut().checkError());
         }
         return 0;
+    }
+
+    /** Repeats the check until the export has begun, because its bucket may not exist yet. */
+    private void prepare(CyxConfig config) throws IOException, InterruptedException {
+        if (!isChecked || !hasExported) {
+            isChecked = ArchiveLocation.prepare(location, config);
+        }
+        if (!isChecked) {
+            Terminal.note(
+                    spec,
+                    "warning: the metadata is unavailable, so "
+                            + location
+                            + " may be a bucket of this cluster");
+        }
     }
 
     /**
@@ -138,6 +150,7 @@ public final class ExportCommand implements Callable<Integer> {
             if (!advance(session, false) && !follow && !json) {
                 Terminal.print(spec, "nothing new since the last export");
             }
+            hasExported = true;
             long dueNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(verifySeconds);
             while (follow && !spec.commandLine().getOut().checkError()) {
                 Thread.sleep(Duration.ofSeconds(everySeconds));

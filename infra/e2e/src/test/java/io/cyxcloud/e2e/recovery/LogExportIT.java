@@ -147,8 +147,20 @@ class LogExportIT {
     void anExportInsideTheClusterIsRefused(TestBucketClient objects) throws IOException {
         Path disk = cluster.diskDirectory(cluster.diskNames().getFirst());
         Path link = Files.createSymbolicLink(directory.resolve("link"), disk);
-        for (Path root : List.of(disk, link)) {
-            String to = "--to=" + root.resolve("a/backup");
+        Path linked = Files.createDirectory(directory.resolve("linked"));
+        Files.createSymbolicLink(linked.resolve(LogBackup.LOGS), disk);
+        Path shards = directory.resolve("separate");
+        DataFormat.SHARDS.require(shards);
+        Files.createDirectory(shards.resolve("segments"));
+        Path credentials = cluster.configuration(PeerRole.OPERATOR).load().gateway().credentials();
+        for (Path root :
+                List.of(
+                        disk.resolve("a/backup"),
+                        link.resolve("a"),
+                        linked,
+                        shards.resolve("a"),
+                        credentials.resolveSibling("a"))) {
+            String to = "--to=" + root;
             assertThat(Commands.output(1, "log", "export", to, cluster.option()))
                     .contains("would be lost with it");
         }

@@ -84,6 +84,15 @@ public enum DataFormat {
                 .findFirst();
     }
 
+    /** Returns whether a directory is a server's disk, or holds shards or a replica of the log. */
+    public static boolean isDataDirectory(Path directory) {
+        List<String> entries =
+                Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of).toList();
+        return Stream.of(values())
+                .filter(kind -> entries.contains(kind.dataEntry))
+                .anyMatch(kind -> entries.stream().anyMatch(kind.marker.asMatchPredicate()));
+    }
+
     /** Throws {@link OperatorException} if there is a {@link #problemIn} a directory. */
     public static void requireReadable(Path directory) {
         reject(directory, problemIn(directory));

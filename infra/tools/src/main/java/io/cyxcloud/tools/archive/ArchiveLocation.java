@@ -5,13 +5,15 @@ import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.events.net.HttpUrl;
-import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
-import io.cyxcloud.machine.disk.DiskLabel;
+import io.cyxcloud.machine.disk.RunDirectory;
+import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
+import io.cyxcloud.placement.api.row.BucketRow;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.sections.KeySection;
 import io.cyxcloud.runtime.context.ProcessContext;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.format.DataFormat;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.runtime.process.PinnedFile;
@@ -26,7 +28,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.UUID;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
@@ -66,71 +68,82 @@ public final class ArchiveLocation {
     /**
      * Prepares a location for an export, and creates it if it is a directory. Blocking.
      *
-     * @param warnings told if the bucket may be the cluster's own
+     * @return false if it is a bucket, and the metadata is unavailable, so that it may be one of
+     *     this cluster
      * @throws OperatorException if it is inside the cluster, and would be lost with it, or another
      *     user is in the way
-     * @throws IOException if the bucket is missing or unreachable
+     * @throws IOException if the brokers are down, or the bucket cannot be written
      */
-    public static void prepare(String location, CyxConfig config, Consumer<String> warnings)
+    public static boolean prepare(String location, CyxConfig config)
             throws IOException, InterruptedException {
         switch (TransferLocation.parse(location)) {
             case Local(Path directory) -> {
                 try {
-                    requireOutsideDisks(directory);
-                    FileOwners.requireNoTakeover(
-                            FileOwners.createTrusted(directory.resolve(LogBackup.LOGS)));
+                    Path logs = directory.resolve(LogBackup.LOGS);
+                    requireOutsideCluster(logs, config);
+                    FileOwners.requireNoTakeover(FileOwners.createTrusted(logs));
                 } catch (IOException e) {
                     throw new OperatorException(OperatorException.describe(e), e);
                 }
             }
-            case Remote prefix -> requireOtherCluster(prefix.bucket(), config, warnings);
+            case Remote prefix -> {
+                try (ProcessContext context = connect(config)) {
+                    requireOutsideCluster(prefix.asDirectory(), context.metadata(config));
+                } catch (MetadataUnavailableException _) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private static ProcessContext connect(CyxConfig config)
+            throws IOException, InterruptedException {
+        try {
+            return ProcessContext.connect(config, false, _ -> {});
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e); // The brokers may return.
         }
     }
 
-    private static void requireOutsideDisks(Path directory) throws IOException {
+    private static void requireOutsideCluster(Path directory, CyxConfig config) throws IOException {
         Path existing = DirectoryTree.absolute(directory);
         while (!Files.exists(existing)) {
             existing = Objects.requireNonNull(existing.getParent());
         }
+        Optional<RunDirectory> run = RunDirectory.containing(config.gateway().credentials());
         for (Path at = existing.toRealPath(); at != null; at = at.getParent()) {
-            if (DiskLabel.existsIn(at)) {
+            if (DataFormat.isDataDirectory(at)
+                    || (run.isPresent() && Files.isSameFile(at, run.get().root()))) {
                 throw new OperatorException(
-                        "%s is on the disk %s, and would be lost with it; export to another drive or machine"
+                        "%s is inside %s, which belongs to a cluster, and would be lost with it; export to another drive or machine"
                                 .formatted(directory, at));
             }
         }
     }
 
-    private static void requireOtherCluster(
-            String name, CyxConfig config, Consumer<String> warnings)
+    /**
+     * Writes an object, and looks for it in the cluster. An endpoint has many addresses, a clone
+     * has the same bucket ids, and a key may be limited to the prefix.
+     */
+    private static void requireOutsideCluster(Remote prefix, Metadata metadata)
             throws IOException, InterruptedException {
-        Optional<String> id;
-        try (S3Bucket bucket = bucket(name)) {
-            id = bucket.id();
-            if (id.isEmpty()) {
-                return; // another kind of store
-            }
-        } catch (IOException e) {
-            if (RejectedRequestException.statusOf(e) != 403) {
-                throw e;
-            }
-            id = Optional.empty(); // A key may be limited to the export's prefix.
-        }
-
-        String doubt = "warning: cannot tell whether %s is a bucket of this cluster: %s";
-        Optional<String> own;
-        try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-            own = context.metadata(config).bucket(name).map(row -> row.bucket().toString());
-        } catch (MetadataUnavailableException | OperatorException e) {
-            warnings.accept(doubt.formatted(name, e.getMessage()));
+        Optional<BucketRow> own = metadata.bucket(prefix.bucket());
+        if (own.isEmpty()) {
             return;
         }
-        if (own.isPresent() && id.isEmpty()) {
-            warnings.accept(doubt.formatted(name, "the key may not call HeadBucket"));
-        } else if (own.isPresent() && own.equals(id)) {
-            throw new OperatorException(
-                    name
-                            + " is a bucket of this cluster, and is unreadable once the log is lost; export to another S3 service or a directory");
+        String key = prefix.key() + "probe-" + UUID.randomUUID();
+        try (S3Bucket bucket = bucket(prefix.bucket())) {
+            bucket.put(key, new byte[0]);
+            try {
+                if (metadata.object(own.get().bucket(), key).isPresent()) {
+                    throw new OperatorException(
+                            prefix.bucket()
+                                    + " is a bucket of this cluster, and is unreadable once the log is lost; export to another S3 service or a directory");
+                }
+            } finally {
+                bucket.delete(key);
+            }
         }
     }
 

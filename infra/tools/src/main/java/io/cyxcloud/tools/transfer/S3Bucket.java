@@ -9,7 +9,6 @@ import io.cyxcloud.jobs.copy.core.ListingPage;
 import io.cyxcloud.jobs.s3client.http.RejectedRequestException;
 import io.cyxcloud.jobs.s3client.http.S3Request;
 import io.cyxcloud.runtime.error.OperatorException;
-import io.cyxcloud.s3.bucket.HeadBucket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -37,13 +36,6 @@ public final class S3Bucket implements AutoCloseable {
         call(
                 bucket.request("PUT", ""),
                 S3Endpoint.bucketConfiguration(connection.region()).getBytes(UTF_8));
-    }
-
-    /** Returns the bucket's id, or empty if the endpoint is not a CyxCloud. */
-    public Optional<String> id() throws IOException, InterruptedException {
-        return Optional.ofNullable(
-                run(bucket.name(), _ -> bucket.client().call(bucket.request("HEAD", "")))
-                        .first(HeadBucket.ID_HEADER));
     }
 
     /** Returns a file of an export, or empty if the object or the bucket does not exist. */

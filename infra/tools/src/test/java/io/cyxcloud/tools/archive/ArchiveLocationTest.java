@@ -31,7 +31,7 @@ class ArchiveLocationTest {
     void rootOnlyReadsAnotherUsersExport(@TempDir Path export) throws IOException {
         Files.setAttribute(Files.createDirectory(export.resolve("logs")), "unix:uid", 65_534);
         var _ = ArchiveLocation.open(export.toString(), config);
-        assertThatThrownBy(() -> ArchiveLocation.prepare(export.toString(), config, _ -> {}))
+        assertThatThrownBy(() -> ArchiveLocation.prepare(export.toString(), config))
                 .hasMessageContaining("run the command as that user");
     }
 }
