@@ -38,11 +38,13 @@ public final class DirectoryTree {
     /**
      * Returns a path that an operator gave.
      *
-     * @throws OperatorException if it is a URL or {@code HOST:/PATH}, which would otherwise become
-     *     a directory below the working one
+     * @throws OperatorException if its first name has a colon and does not exist. A URL or {@code
+     *     HOST:PATH} would otherwise be created in the working directory
      */
     public static Path requireLocal(Path path) {
-        if (path.toString().matches("(?is)s3:.*|[^/]+:/.*")) {
+        if (!path.isAbsolute()
+                && path.getName(0).toString().contains(":")
+                && !Files.exists(path.getName(0), LinkOption.NOFOLLOW_LINKS)) {
             throw new OperatorException(
                     "expected a local path, but got one that starts with '%1$s'. See --help for the supported locations, or write './%1$s' for a local name"
                             .formatted(path.getName(0)));

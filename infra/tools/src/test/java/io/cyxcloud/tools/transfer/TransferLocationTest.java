@@ -23,12 +23,19 @@ class TransferLocationTest {
     @Test
     void anotherRemoteLocationIsNotAFileName() {
         for (String text :
-                List.of("S3://b/k", "s3:/b", "s3:b", "https://host/b", "file:///a", "me@host:/a")) {
+                List.of(
+                        "S3://b/k",
+                        "s3:/b",
+                        "s3:b",
+                        "https://host/b",
+                        "file:///a",
+                        "me@host:a",
+                        "host:")) {
             assertThatThrownBy(() -> TransferLocation.parse(text))
                     .hasMessageContaining("expected a local path");
             assertThat(TransferLocation.parse("./" + text)).isInstanceOf(Local.class);
         }
-        assertThat(TransferLocation.parse("12:30/a")).isInstanceOf(Local.class);
+        assertThat(TransferLocation.parse("a/12:30")).isInstanceOf(Local.class);
     }
 
     @Test
