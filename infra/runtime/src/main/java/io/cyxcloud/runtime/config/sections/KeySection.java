@@ -48,7 +48,7 @@ public final class KeySection {
         if (!Files.exists(config.keyFile())) {
             throw new OperatorException(
                     config.keyFile()
-                            + " does not exist: expected the cluster's key file. Set ingest.keyFile, or"
+                            + " does not exist: expected the cluster's key file. Set ingest.keyFile or --key-file, or"
                             + " restore the file. For a new cluster, 'cyxcloud init' creates it");
         }
         return open(config);

@@ -22,10 +22,11 @@ public final class RejectedRequestException extends IOException {
         try {
             if (body.length > 0) {
                 XmlElement error = XmlElement.parseResponse(body, "Error");
+                String message = error.childText("Message");
                 return new RejectedRequestException(
                         status,
                         Objects.toString(error.childText("Code"), ""),
-                        "(" + error.childText("Message") + ")");
+                        message == null ? "" : "(" + message + ")");
             }
             return new RejectedRequestException(status, "", "");
         } catch (S3Exception e) {
