@@ -84,7 +84,6 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin private BrokerOptions broker;
 
     private boolean isChecked;
-    private boolean hasExported;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -120,17 +119,14 @@ public final class ExportCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Repeats the check until the export has begun, because its bucket may not exist yet. */
+    /** Checks the location, until that has succeeded once. */
     private void prepare(CyxConfig config) throws IOException, InterruptedException {
-        if (!isChecked || !hasExported) {
-            isChecked = ArchiveLocation.prepare(location, config);
-        }
+        isChecked = isChecked || ArchiveLocation.prepare(location, config);
         if (!isChecked) {
             Terminal.note(
                     spec,
-                    "warning: the metadata is unavailable, so "
-                            + location
-                            + " may be a bucket of this cluster");
+                    "warning: the metadata is unavailable, so %s may be a bucket of this cluster"
+                            .formatted(location));
         }
     }
 
@@ -150,7 +146,6 @@ public final class ExportCommand implements Callable<Integer> {
             if (!advance(session, false) && !follow && !json) {
                 Terminal.print(spec, "nothing new since the last export");
             }
-            hasExported = true;
             long dueNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(verifySeconds);
             while (follow && !spec.commandLine().getOut().checkError()) {
                 Thread.sleep(Duration.ofSeconds(everySeconds));

@@ -144,7 +144,7 @@ class LogExportIT {
     }
 
     @Test
-    void anExportInsideTheClusterIsRefused(TestBucketClient objects) throws IOException {
+    void aDirectoryOfTheClusterIsRefused() throws IOException {
         Path disk = cluster.diskDirectory(cluster.diskNames().getFirst());
         Path link = Files.createSymbolicLink(directory.resolve("link"), disk);
         Path linked = Files.createDirectory(directory.resolve("linked"));
@@ -165,7 +165,29 @@ class LogExportIT {
                     .contains("would be lost with it");
         }
         assertThat(disk.resolve("a")).doesNotExist();
+    }
 
+    @Test
+    void aBucketOfTheClusterIsRefused(TestBucketClient objects) throws IOException {
+        // The key may neither call HeadBucket nor delete.
+        String policy =
+                """
+                {"Version": "2012-10-17", "Statement": [
+                  {"Effect": "Allow", "Action": ["s3:GetObject", "s3:PutObject"],
+                   "Resource": "arn:aws:s3:::%1$s/log/*"},
+                  {"Effect": "Allow", "Action": "s3:ListBucket", "Resource": "arn:aws:s3:::%1$s",
+                   "Condition": {"StringLike": {"s3:prefix": "log/*"}}}]}
+                """
+                        .formatted(objects.name());
+        String secret = "the-secret-of-the-exporter";
+        Path secretFile = Files.writeString(directory.resolve("secret"), secret);
+        Path policyFile = Files.writeString(directory.resolve("policy.json"), policy);
+        for (String line :
+                List.of(
+                        "user create exporter --access-key=EXPORTER --secret-file=" + secretFile,
+                        "user policy attach exporter export --inline=" + policyFile)) {
+            var _ = Commands.output((line + " " + cluster.option()).split(" ", -1));
+        }
         String script =
                 "AWS_ENDPOINT_URL=$1 AWS_ACCESS_KEY_ID=$2 AWS_SECRET_ACCESS_KEY=$3 \"$0\" log export --follow --to s3://$4/log \"$5\"";
         try (var export =
@@ -173,8 +195,8 @@ class LogExportIT {
                         directory.resolve("export.out"),
                         script,
                         cluster.endpoint().toString(),
-                        cluster.root().accessKey(),
-                        cluster.root().secret(),
+                        "EXPORTER",
+                        secret,
                         objects.name(),
                         cluster.option())) {
             assertThat(export.awaitExitCode()).as("%s", export.output()).isOne();

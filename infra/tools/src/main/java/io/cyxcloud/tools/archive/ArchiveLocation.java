@@ -128,12 +128,13 @@ public final class ArchiveLocation {
      */
     private static void requireOutsideCluster(Remote prefix, Metadata metadata)
             throws IOException, InterruptedException {
-        Optional<BucketRow> own = metadata.bucket(prefix.bucket());
-        if (own.isEmpty()) {
-            return;
-        }
-        String key = prefix.key() + "probe-" + UUID.randomUUID();
         try (S3Bucket bucket = bucket(prefix.bucket())) {
+            String key = prefix.key() + "probe-" + UUID.randomUUID();
+            var _ = bucket.list(key); // A missing bucket could later be created in this cluster.
+            Optional<BucketRow> own = metadata.bucket(prefix.bucket());
+            if (own.isEmpty()) {
+                return;
+            }
             bucket.put(key, new byte[0]);
             try {
                 if (metadata.object(own.get().bucket(), key).isPresent()) {
@@ -142,7 +143,11 @@ public final class ArchiveLocation {
                                     + " is a bucket of this cluster, and is unreadable once the log is lost; export to another S3 service or a directory");
                 }
             } finally {
-                bucket.delete(key);
+                try {
+                    bucket.delete(key);
+                } catch (IOException _) {
+                    // The object is empty, and a key may lack the permission.
+                }
             }
         }
     }
