@@ -102,6 +102,7 @@ export async function as(user, work) {
     await work(tab);
     assert.deepEqual(tab.problems, []);
   } catch (failure) {
+    for (const request of tab.unanswered) console.log('unanswered:', request.method(), request.url());
     await tab.screenshot(unique('failure')).then(
       path => console.log('screenshot:', path, tab.problems),
       () => {},
@@ -115,12 +116,15 @@ export async function as(user, work) {
 /** A browser tab. Controls are found by their label or text, in the open dialog if there is one. */
 class Tab {
   problems = [];
+  unanswered = new Set();
 
   constructor(page) {
     this.page = page;
     page.setDefaultTimeout(TIMEOUT_MS);
     page.on('pageerror', error => this.problems.push(String(error)));
+    for (const end of ['requestfinished', 'requestfailed']) page.on(end, request => this.unanswered.delete(request));
     page.on('request', request => {
+      this.unanswered.add(request);
       const url = new URL(request.url());
       if (url.protocol.startsWith('http') && url.hostname !== new URL(consoleUrl).hostname) {
         this.problems.push(`request to ${url}`);
@@ -162,18 +166,15 @@ class Tab {
   /** Returns whether a control is there now. */
   has = async (name, within = '') => Boolean((await this.page.evaluateHandle(findControl, name, within)).asElement());
 
-  async click(name, within) {
-    // A page that updates itself may replace the control.
-    for (let attempt = 1; ; attempt++) {
+  /** Clicks with the mouse, until it hits. A page that loads or updates itself may move or replace the control. */
+  click = (name, within) =>
+    eventually(async () => {
       const control = await this.find(name, within);
-      try {
-        await control.evaluate(element => element.scrollIntoView({block: 'center'}));
-        return await control.click();
-      } catch (failure) {
-        if (attempt === 3) throw failure;
-      }
-    }
-  }
+      const hasHit = await control.evaluateHandle(aimAt);
+      await control.click();
+      // Only a hit can have left the page.
+      assert.ok(await hasHit.evaluate(ask => ask()).catch(() => true), `the click missed "${name}"`);
+    });
 
   /** Sets a text field or a select to a string, or a checkbox to a boolean. */
   async fill(label, value, within) {
@@ -239,6 +240,22 @@ class Tab {
       throw new Error(message, {cause});
     });
   }
+}
+
+// Runs in the page. Suppresses the next click if it misses the control, and returns a function that tells if it hit.
+function aimAt(control) {
+  let isHit = false;
+  control.scrollIntoView({block: 'center'});
+  window.aim?.abort();
+  window.aim = new AbortController();
+  const check = event => {
+    isHit = control.contains(event.target);
+    if (isHit) return;
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  addEventListener('click', check, {capture: true, once: true, signal: window.aim.signal});
+  return () => isHit;
 }
 
 // Runs in the page.
