@@ -7,6 +7,8 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 started=$SECONDS
 passed=0
 failed=0
+# Set at the end of the script. After a signal, the exit status does not tell.
+is_complete=false
 
 say() { echo "== $* (after $((SECONDS - started)) s)"; }
 
@@ -140,7 +142,10 @@ finish() {
   count_tests
   print_slowest || true
   rm -f "$stamp"
-  if ((code == 0 && passed == 0)); then
+  if ((code == 0)) && ! $is_complete; then
+    echo "interrupted" >&2
+    code=1
+  elif ((code == 0 && passed == 0)); then
     echo "no test ran" >&2
     code=1
   fi
