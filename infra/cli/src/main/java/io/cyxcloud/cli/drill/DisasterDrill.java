@@ -204,7 +204,7 @@ public final class DisasterDrill {
         objects.write(bucket, "second", objectCount - objectCount / 2);
         ReplayEnd end;
         List<PartitionDigest> digests;
-        var _ = ArchiveLocation.prepare(export, config);
+        ArchiveLocation.prepare(export, config);
         try (DiskBackup nodes = DiskBackup.ofCluster(config);
                 ExportSession session =
                         new ExportSession(

@@ -83,8 +83,6 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Mixin private BrokerOptions broker;
 
-    private boolean isChecked;
-
     @Override
     public Integer call() throws InterruptedException {
         var given = spec.commandLine().getParseResult();
@@ -102,9 +100,13 @@ public final class ExportCommand implements Callable<Integer> {
         BackupStore target = ArchiveLocation.open(location, config);
         try (DiskBackup cluster = DiskBackup.ofCluster(config);
                 var _ = follow ? Readers.join(BrokerLink.access(config.kafka()), "export") : null) {
+            boolean isPrepared = false;
             do {
                 try {
-                    prepare(config);
+                    if (!isPrepared) {
+                        ArchiveLocation.prepare(location, config);
+                        isPrepared = true;
+                    }
                     export(config, cluster, target);
                 } catch (LogUnavailableException | KafkaException | IOException e) {
                     if (!follow) {
@@ -117,17 +119,6 @@ public final class ExportCommand implements Callable<Integer> {
             } while (follow && !spec.commandLine().getOut().checkError());
         }
         return 0;
-    }
-
-    /** Checks the location, until that has succeeded once. */
-    private void prepare(CyxConfig config) throws IOException, InterruptedException {
-        isChecked = isChecked || ArchiveLocation.prepare(location, config);
-        if (!isChecked) {
-            Terminal.note(
-                    spec,
-                    "warning: the metadata is unavailable, so %s may be a bucket of this cluster"
-                            .formatted(location));
-        }
     }
 
     /**

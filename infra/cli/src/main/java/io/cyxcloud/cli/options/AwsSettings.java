@@ -1,8 +1,8 @@
 package io.cyxcloud.cli.options;
 
-import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.tools.transfer.S3Connection;
+import io.cyxcloud.tools.transfer.S3Endpoint;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ final class AwsSettings {
                                         .flatMap(name -> profiles.getSection("services", name))
                                         .flatMap(services -> services.property("s3.endpoint_url")))
                         .or(() -> property("endpoint_url"))
-                        .map(AwsSettings::url);
+                        .map(S3Endpoint::parseUrl);
         if (found.isPresent()) {
             return found;
         }
@@ -164,14 +164,6 @@ final class AwsSettings {
                                     .formatted(endpoint),
                     e);
         }
-    }
-
-    private static URI url(String text) {
-        return HttpUrl.parseOrigin(text)
-                .orElseThrow(() ->
-                        new OperatorException(
-                                "invalid endpoint '%s': expected http://HOST:PORT, without a bucket or path"
-                                        .formatted(text)));
     }
 
     private static void add(ProfileFile.Aggregator files, Path file, ProfileFile.Type type) {

@@ -188,19 +188,36 @@ class LogExportIT {
                         "user policy attach exporter export --inline=" + policyFile)) {
             var _ = Commands.output((line + " " + cluster.option()).split(" ", -1));
         }
+        assertThat(refusedExport("EXPORTER", secret, objects.name(), "--follow"))
+                .contains("is a bucket of this cluster");
+    }
+
+    @Test
+    void aBucketIsRefusedWhileTheMetadataCannotTellWhoseItIs(TestBucketClient objects)
+            throws IOException {
+        var root = cluster.root();
+        String unreachable = "--set=metadata.query=127.0.0.1:1";
+        assertThat(refusedExport(root.accessKey(), root.secret(), objects.name(), unreachable))
+                .contains("may be a bucket of this cluster")
+                .doesNotContain("complete");
+    }
+
+    private String refusedExport(String accessKey, String secret, String bucket, String option)
+            throws IOException {
         String script =
-                "AWS_ENDPOINT_URL=$1 AWS_ACCESS_KEY_ID=$2 AWS_SECRET_ACCESS_KEY=$3 \"$0\" log export --follow --to s3://$4/log \"$5\"";
+                "AWS_ENDPOINT_URL=$1 AWS_ACCESS_KEY_ID=$2 AWS_SECRET_ACCESS_KEY=$3 \"$0\" log export --to s3://$4/log \"$5\" \"$6\"";
         try (var export =
                 CommandProcess.script(
                         directory.resolve("export.out"),
                         script,
                         cluster.endpoint().toString(),
-                        "EXPORTER",
+                        accessKey,
                         secret,
-                        objects.name(),
+                        bucket,
+                        option,
                         cluster.option())) {
             assertThat(export.awaitExitCode()).as("%s", export.output()).isOne();
-            assertThat(export.output()).contains("is a bucket of this cluster");
+            return export.output();
         }
     }
 

@@ -4,7 +4,6 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.LogBackup;
-import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.machine.disk.RunDirectory;
 import io.cyxcloud.placement.api.Metadata;
 import io.cyxcloud.placement.api.MetadataUnavailableException;
@@ -18,6 +17,7 @@ import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.runtime.process.FileOwners;
 import io.cyxcloud.runtime.process.PinnedFile;
 import io.cyxcloud.tools.transfer.S3Bucket;
+import io.cyxcloud.tools.transfer.S3Endpoint;
 import io.cyxcloud.tools.transfer.TransferLocation;
 import io.cyxcloud.tools.transfer.TransferLocation.Local;
 import io.cyxcloud.tools.transfer.TransferLocation.Remote;
@@ -42,8 +42,9 @@ public final class ArchiveLocation {
     private ArchiveLocation() {}
 
     /**
-     * Opens an export to read it. The cluster's key file encrypts it, and is read on first use. For
-     * a bucket, the standard AWS environment variables supply the endpoint, region and credentials.
+     * Opens an export. The cluster's key file encrypts it, and is read on first use. For a bucket,
+     * the standard AWS environment variables supply the endpoint, region and credentials. A writer
+     * must call {@link #prepare} first.
      *
      * @throws OperatorException if a bucket has no credentials, or another user is in the way
      */
@@ -68,13 +69,11 @@ public final class ArchiveLocation {
     /**
      * Prepares a location for an export, and creates it if it is a directory. Blocking.
      *
-     * @return false if it is a bucket, and the metadata is unavailable, so that it may be one of
-     *     this cluster
      * @throws OperatorException if it is inside the cluster, and would be lost with it, or another
      *     user is in the way
-     * @throws IOException if the brokers are down, or the bucket cannot be written
+     * @throws IOException if the brokers or the metadata are down, or the bucket cannot be written
      */
-    public static boolean prepare(String location, CyxConfig config)
+    public static void prepare(String location, CyxConfig config)
             throws IOException, InterruptedException {
         switch (TransferLocation.parse(location)) {
             case Local(Path directory) -> {
@@ -89,12 +88,14 @@ public final class ArchiveLocation {
             case Remote prefix -> {
                 try (ProcessContext context = connect(config)) {
                     requireOutsideCluster(prefix.asDirectory(), context.metadata(config));
-                } catch (MetadataUnavailableException _) {
-                    return false;
+                } catch (MetadataUnavailableException e) {
+                    throw new IOException(
+                            "the metadata is unavailable, so %s may be a bucket of this cluster. Until it returns, export to a directory"
+                                    .formatted(prefix.bucket()),
+                            e);
                 }
             }
         }
-        return true;
     }
 
     private static ProcessContext connect(CyxConfig config)
@@ -158,12 +159,7 @@ public final class ArchiveLocation {
         String endpoint =
                 environment.getOrDefault(
                         "AWS_ENDPOINT_URL", "https://s3." + region + ".amazonaws.com");
-        URI url =
-                HttpUrl.parseOrigin(endpoint)
-                        .orElseThrow(() ->
-                                new OperatorException(
-                                        "invalid endpoint '%s': set AWS_ENDPOINT_URL to http://HOST:PORT, without a bucket or path"
-                                                .formatted(endpoint)));
+        URI url = S3Endpoint.parseUrl(endpoint);
         var credentials =
                 AwsCredentialsProviderChain.of(
                         EnvironmentVariableCredentialsProvider.create(),

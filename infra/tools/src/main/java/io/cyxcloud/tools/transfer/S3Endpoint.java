@@ -2,6 +2,7 @@ package io.cyxcloud.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cyxcloud.events.net.HttpUrl;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.copy.BucketPage;
 import io.cyxcloud.jobs.copy.ListedContent;
@@ -22,6 +23,7 @@ import io.cyxcloud.tools.transfer.TransferLocation.Remote;
 import io.cyxcloud.tools.transfer.core.TransferItem;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,6 +83,15 @@ public final class S3Endpoint implements AutoCloseable {
         this.region = connection.region();
         this.silenceMax = silenceMax;
         this.onClose = onClose;
+    }
+
+    /** Parses an endpoint's URL, or throws {@link OperatorException}. */
+    public static URI parseUrl(String text) {
+        return HttpUrl.parseOrigin(text)
+                .orElseThrow(() ->
+                        new OperatorException(
+                                "invalid endpoint '%s': expected http://HOST:PORT, without a bucket or path"
+                                        .formatted(text)));
     }
 
     /** Returns a provider of one fixed key pair. */
