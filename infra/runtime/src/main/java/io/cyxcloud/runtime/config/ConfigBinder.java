@@ -2,6 +2,7 @@ package io.cyxcloud.runtime.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cyxcloud.runtime.error.OperatorException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
@@ -84,6 +85,8 @@ final class ConfigBinder {
         }
         try {
             return ConfigValue.parse(component, text);
+        } catch (OperatorException e) {
+            throw invalid(path, OperatorException.describe(e));
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw invalid(
                     path, "'" + text + "' is invalid, expected " + ConfigValue.expected(component));

@@ -1,5 +1,7 @@
 package io.cyxcloud.runtime.config;
 
+import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.DirectoryTree;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Parses configuration values into the types of their record components. Pure. */
+/** Parses configuration values into the types of their record components. Thread-safe. */
 public final class ConfigValue {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
 
@@ -46,6 +48,7 @@ public final class ConfigValue {
      * Parses a value.
      *
      * @throws IllegalArgumentException if it is malformed or out of range
+     * @throws OperatorException if a path is not local
      */
     static Object parse(RecordComponent component, String text) {
         Class<?> type = component.getType();
@@ -105,7 +108,7 @@ public final class ConfigValue {
         } else if (type == boolean.class) {
             return bool(text);
         } else if (type == Path.class) {
-            return Path.of(text);
+            return DirectoryTree.requireLocal(Path.of(text));
         } else if (type == Duration.class) {
             return duration(text);
         } else if (type == ByteSize.class) {

@@ -109,6 +109,8 @@ class ConfigLoaderTest {
                 "ingest: {chunkSize: -4} | ingest.chunkSize: '-4' is invalid, expected a size such"
                         + " as",
                 "log: {checkpoints: maybe} | log.checkpoints: 'maybe' is invalid, expected true or false",
+                "machine: {dataDir: nas:/x} | machine.dataDir: expected a local path",
+                "disk: {dataDirs: [/a, s3://b]} | disk.dataDirs: expected a local path",
                 "gateway: [             | line 1",
                 "just text              | expected sections"
             })
