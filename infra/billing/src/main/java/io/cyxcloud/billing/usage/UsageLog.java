@@ -19,6 +19,7 @@ import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,19 @@ public final class UsageLog {
         } finally {
             feed.closeIdle();
         }
+    }
+
+    /** Returns the events of one type from a topic that never expires. */
+    public <T> List<T> readAll(Topic<?> topic, Class<T> type) {
+        List<T> events = new ArrayList<>();
+        readAll(
+                List.of(topic),
+                entry -> {
+                    if (type.isInstance(entry.value())) {
+                        events.add(type.cast(entry.value()));
+                    }
+                });
+        return events;
     }
 
     /** Returns the day of the first bucket or disk event, or empty in a new cluster. */

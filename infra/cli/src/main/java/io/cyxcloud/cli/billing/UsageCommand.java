@@ -26,10 +26,8 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +109,8 @@ public final class UsageCommand implements Callable<Integer> {
         if (open) {
             statements.addAll(all.provisional(YearMonth.parse(prefix), System.currentTimeMillis()));
         }
-        List<UserCreated> users = users(kafka);
+        List<UserCreated> users =
+                new UsageLog(kafka).readAll(Topics.IDENTITY_EVENTS, UserCreated.class);
         Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
         users.forEach(user -> names.put(user.ownerId(), user.name()));
         List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
@@ -172,19 +171,6 @@ public final class UsageCommand implements Callable<Integer> {
     }
 
     /** Returns all users, including deleted ones. */
-    private static List<UserCreated> users(KafkaAccess kafka) {
-        List<UserCreated> users = new ArrayList<>();
-        new UsageLog(kafka)
-                .readAll(
-                        List.of(Topics.IDENTITY_EVENTS),
-                        entry -> {
-                            if (entry.value() instanceof UserCreated created) {
-                                users.add(created);
-                            }
-                        });
-        return users;
-    }
-
     private static void requireTenant(List<UserCreated> users, String name) {
         if (name.equals(ROOT) || name.equals(RootCredentials.OWNER_ID)) {
             return;
@@ -206,16 +192,9 @@ public final class UsageCommand implements Callable<Integer> {
 
     /** Accepts removed disks too. */
     private static void requireDisk(KafkaAccess kafka, String name) {
-        Set<String> disks = new HashSet<>();
-        new UsageLog(kafka)
-                .readAll(
-                        List.of(Topics.DISK_EVENTS),
-                        entry -> {
-                            if (entry.value() instanceof DiskJoined joined) {
-                                disks.add(joined.disk().value());
-                            }
-                        });
-        if (!disks.contains(name)) {
+        if (new UsageLog(kafka)
+                .readAll(Topics.DISK_EVENTS, DiskJoined.class).stream()
+                        .noneMatch(joined -> joined.disk().value().equals(name))) {
             throw new OperatorException(
                     "there is no disk " + name + "; 'cyxcloud machine --disks' lists the disks");
         }
