@@ -103,7 +103,8 @@ public final class Machine implements AutoCloseable {
      *
      * @param report receives lines for the operator, from any thread
      * @param onFailure receives the reason why the machine cannot go on, from any thread
-     * @throws OperatorException if a directory, a port or an option cannot be used
+     * @throws OperatorException if a directory, a port or an option cannot be used, or a recovery
+     *     has not finished
      */
     public static Machine open(
             MachineOptions options, Consumer<String> report, Consumer<String> onFailure)
@@ -133,6 +134,9 @@ public final class Machine implements AutoCloseable {
         }
         MachineFiles files = MachineFiles.open(options, config, isTool);
         try {
+            if (!isTool) {
+                Recovery.requireFinished(files.disks().healthy());
+            }
             return new Machine(options, config, files, setup, report, onFailure);
         } catch (RuntimeException e) {
             files.close();
@@ -185,7 +189,6 @@ public final class Machine implements AutoCloseable {
 
     /** Starts the machine, and returns once a PUT would succeed and the console listens. */
     public void start() throws IOException, InterruptedException {
-        Recovery.requireFinished(files.disks().healthy());
         Preload.start();
         if (!options.resume().isEmpty()) {
             new Resume(options.resume()).apply(files, options.acceptsLoss(), report);
@@ -274,11 +277,8 @@ public final class Machine implements AutoCloseable {
 
     /**
      * Returns the surviving disks if this start may give up acknowledged records, otherwise none.
-     *
-     * @throws OperatorException if their log is that of an unfinished recovery
      */
     public List<Disk> survivorsOfLoss() {
-        Recovery.requireFinished(files.disks().healthy());
         return options.acceptsLoss() && !new Resume(options.resume()).isDeclared(roster())
                 ? files.disks().healthy()
                 : List.of();
