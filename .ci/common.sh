@@ -7,7 +7,7 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 started=$SECONDS
 passed=0
 failed=0
-# Set at the end of the script. After a signal, the exit status does not tell.
+# Set at the end of the script. After a signal, the exit status can still be 0.
 is_complete=false
 
 say() { echo "== $* (after $((SECONDS - started)) s)"; }

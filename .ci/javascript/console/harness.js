@@ -242,7 +242,7 @@ class Tab {
   }
 }
 
-// Runs in the page. Suppresses the next click if it misses the control, and returns a function that tells if it hit.
+// Runs in the page. Suppresses the next click if it misses the control. The returned function reports whether it hit.
 function aimAt(control) {
   let isHit = false;
   control.scrollIntoView({block: 'center'});

@@ -170,7 +170,7 @@ public final class UsageCommand implements Callable<Integer> {
                                 || names.getOrDefault(usage.account(), "").equals(tenant));
     }
 
-    /** Returns all users, including deleted ones. */
+    /** Accepts deleted tenants too. */
     private static void requireTenant(List<UserCreated> users, String name) {
         if (name.equals(ROOT) || name.equals(RootCredentials.OWNER_ID)) {
             return;
