@@ -4,6 +4,7 @@ import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.backup.checkpoint.IdentityEnd;
 import io.cyxcloud.ingest.keys.SecretCipher;
 import io.cyxcloud.jobs.engine.JobSecrets;
+import io.cyxcloud.jobs.engine.JobSignal;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.notification.AllTargets;
 import io.cyxcloud.jobs.notification.ConfiguredTargets;
@@ -116,6 +117,11 @@ public final class AdminCluster implements AutoCloseable {
                                                         process.kafka(), AggregateKind.IDENTITY),
                                         end))
                 .credentials();
+    }
+
+    /** Returns the signal between the console and the worker of this process. */
+    public JobSignal jobSignal() throws IOException, InterruptedException {
+        return context().shared(JobSignal.class, JobSignal::new);
     }
 
     public JobSecrets jobSecrets() throws IOException, InterruptedException {

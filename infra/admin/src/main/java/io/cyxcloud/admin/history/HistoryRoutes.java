@@ -324,6 +324,6 @@ public final class HistoryRoutes {
         var _ = plan.open(metadata, bucket, RestoreJob.quotas(cluster, bucket));
         JobRoutes.admitRestore(metadata, caller, bucket);
         JobRow job = JobRoutes.create(caller, JobKind.RESTORE, bucket, description, plan, false);
-        return JobRoutes.start(metadata, StoredCaller.attach(cluster, job.withRate(rate), caller));
+        return JobRoutes.start(cluster, StoredCaller.attach(cluster, job.withRate(rate), caller));
     }
 }

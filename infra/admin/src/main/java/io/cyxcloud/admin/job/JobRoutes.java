@@ -91,8 +91,11 @@ public final class JobRoutes {
     }
 
     /** Starts a job as {@link JobStore#start} does, and returns its view. */
-    public static JobApi.Job start(Metadata metadata, JobRow job) {
-        return view(metadata, new JobStore(metadata).start(job));
+    public static JobApi.Job start(AdminCluster cluster, JobRow job)
+            throws IOException, InterruptedException {
+        JobRow started = new JobStore(cluster.metadata()).start(job);
+        cluster.jobSignal().raise();
+        return view(cluster.metadata(), started);
     }
 
     /**

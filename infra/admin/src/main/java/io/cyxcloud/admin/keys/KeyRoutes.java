@@ -97,7 +97,7 @@ public final class KeyRoutes {
         String description =
                 "Rewrap what needs %d retired key versions".formatted(plan.versions().size());
         return JobRoutes.start(
-                cluster.metadata(),
+                cluster,
                 JobRoutes.create(
                         caller, JobKind.REWRAP, BucketRow.SYSTEM, description, plan, false));
     }

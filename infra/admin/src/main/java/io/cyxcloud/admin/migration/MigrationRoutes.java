@@ -214,6 +214,7 @@ public final class MigrationRoutes {
                                             ? job.withLease(job.lease().released())
                                             : job);
         }
+        cluster.jobSignal().raise();
         return JobRoutes.view(store.metadata(), started);
     }
 

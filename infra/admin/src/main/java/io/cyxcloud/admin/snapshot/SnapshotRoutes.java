@@ -164,7 +164,7 @@ public final class SnapshotRoutes {
                         "Take snapshots of " + request.bucket(),
                         schedule,
                         false);
-        var _ = JobRoutes.start(cluster.metadata(), job);
+        var _ = JobRoutes.start(cluster, job);
         return None.VALUE;
     }
 

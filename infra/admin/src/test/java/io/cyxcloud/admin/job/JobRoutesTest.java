@@ -9,6 +9,7 @@ import io.cyxcloud.admin.Accounts;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.row.BucketRow;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -38,8 +39,8 @@ class JobRoutesTest {
 
     private String restore(BucketRow bucket) {
         var parameters = new JobApi.JobId("");
-        return JobRoutes.start(
-                        accounts.metadata,
+        return new JobStore(accounts.metadata)
+                .start(
                         JobRoutes.create(
                                 Caller.operator(), JobKind.RESTORE, bucket, "", parameters, false))
                 .id();

@@ -6,6 +6,7 @@ import io.cyxcloud.admin.keys.KeyRewrap;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobEngine;
+import io.cyxcloud.jobs.engine.JobSignal;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.engine.JobType;
 import io.cyxcloud.jobs.engine.PollLoop;
@@ -91,7 +92,14 @@ final class WorkerRole {
                                     name,
                                     kind -> Objects.requireNonNull(types.get(kind)),
                                     System::nanoTime));
-            parts.add(new PollLoop("jobs", engine::poll));
+            JobSignal signal = cluster.jobSignal();
+            parts.add(
+                    new PollLoop(
+                            "jobs",
+                            () -> {
+                                var _ = signal.await(engine.poll());
+                                return Duration.ZERO;
+                            }));
             parts.add(new PollLoop("job metrics", meters::refresh));
             NotificationDelivery.start(cluster, parts);
             parts.add(new PollLoop("clones", () -> sweep(new Clones(metadata.pinned()), meters)));
