@@ -118,11 +118,18 @@ record ContentPart(int number, long offset, long sizeBytes, Map<String, String> 
      * version instead.
      */
     ResponseStream open(RemoteBucket bucket, ListedKeyVersion version) throws IOException {
+        return open(bucket, version, Map.of());
+    }
+
+    /** Does the same with further request headers. */
+    ResponseStream open(RemoteBucket bucket, ListedKeyVersion version, Map<String, String> headers)
+            throws IOException {
         boolean isAll = sizeBytes == version.sizeBytes();
         ResponseStream body =
                 bucket.client()
                         .open(
                                 bucket.request("GET", version)
+                                        .withHeaders(headers)
                                         .withHeaders(isAll ? Map.of() : Map.of("range", range())));
         Headers found = body.headers();
         boolean isListed =

@@ -62,8 +62,11 @@ public record VersionCopier(
      * keeps.
      */
     public RemoteVersion read(ListedKeyVersion version) throws IOException {
-        RemoteVersion original = VersionReader.read(source, version, path::keeps).requireReadable();
-        var _ = original.carried(path);
+        return requireCopyable(VersionReader.read(source, version, path::keeps));
+    }
+
+    private RemoteVersion requireCopyable(RemoteVersion original) throws IOException {
+        var _ = original.requireReadable().carried(path);
         return original;
     }
 
@@ -88,13 +91,16 @@ public record VersionCopier(
                                                     .withHeaders(imported)))
                     .id();
         }
-        RemoteVersion original = read(version);
-        Written written = write(original, version.key(), imported);
-        // CyxCloud rejects the headers that it cannot honor, so they need no check.
-        if (original.hasAttachments()) {
-            finish(original, version.key(), written);
+        try (var content = new VersionContent(source, version)) {
+            RemoteVersion original =
+                    requireCopyable(VersionReader.read(source, content, path::keeps));
+            Written written = write(original, content, version.key(), imported);
+            // CyxCloud rejects the headers that it cannot honor, so they need no check.
+            if (original.hasAttachments()) {
+                finish(original, version.key(), written);
+            }
+            return written.id();
         }
-        return written.id();
     }
 
     /**
@@ -206,6 +212,14 @@ public record VersionCopier(
      */
     public Written write(RemoteVersion original, String key, Map<String, String> commit)
             throws IOException {
+        try (var content = new VersionContent(source, original.listed())) {
+            return write(original, content, key, commit);
+        }
+    }
+
+    private Written write(
+            RemoteVersion original, VersionContent content, String key, Map<String, String> commit)
+            throws IOException {
         ListedKeyVersion version = original.listed();
         var upload = new ObjectUpload(target, key, creationHeaders(original), commit, context);
         if (isServerSide()
@@ -217,6 +231,7 @@ public record VersionCopier(
             // The copy replaces its source, so only CopyObject can keep the annotations.
             return send(
                     original,
+                    content,
                     upload,
                     ContentPart.split(version.sizeBytes(), Long.MAX_VALUE, Map.of()),
                     Map.of(),
@@ -246,7 +261,7 @@ public record VersionCopier(
                                 || !upload.creation().containsKey("expires"));
         for (boolean atServer : triesServer ? List.of(true, false) : List.of(false)) {
             try {
-                return send(original, upload, parts, checksums, atServer);
+                return send(original, content, upload, parts, checksums, atServer);
             } catch (RejectedRequestException e) {
                 // MinIO miscalculates the checksum of empty parts, which cannot have been damaged.
                 if (checksums.isEmpty()
@@ -257,7 +272,7 @@ public record VersionCopier(
                 }
             }
         }
-        Written written = send(original, upload, parts, Map.of(), triesServer);
+        Written written = send(original, content, upload, parts, Map.of(), triesServer);
         context.notes()
                 .accept(
                         key,
@@ -267,6 +282,7 @@ public record VersionCopier(
 
     private Written send(
             RemoteVersion original,
+            VersionContent content,
             ObjectUpload upload,
             List<ContentPart> parts,
             Map<String, String> checksums,
@@ -295,7 +311,7 @@ public record VersionCopier(
                             }
                             return atServer
                                     ? copyAtServer(original, put, part)
-                                    : streamWithMd5(original.listed(), checked, part);
+                                    : streamWithMd5(content, checked, part);
                         });
     }
 
@@ -322,27 +338,28 @@ public record VersionCopier(
      * Lets the target check the content against the ETag, unless that turns out to be no MD5. A
      * migration compares the bytes instead.
      */
-    private Written streamWithMd5(ListedKeyVersion version, S3Request put, ContentPart part)
+    private Written streamWithMd5(VersionContent content, S3Request put, ContentPart part)
             throws IOException {
+        ListedKeyVersion version = content.version();
         if (path != AttributePath.MIGRATE
                 && part.number() == 0
                 && version.etag().matches("[0-9a-f]{32}")) {
             String md5 =
                     Base64.getEncoder().encodeToString(HexFormat.of().parseHex(version.etag()));
             try {
-                return stream(version, put.withHeaders(Map.of("content-md5", md5)), part);
+                return stream(content, put.withHeaders(Map.of("content-md5", md5)), part);
             } catch (RejectedRequestException e) {
                 if (!e.code().equals("BadDigest")) {
                     throw e;
                 }
             }
         }
-        return stream(version, put, part);
+        return stream(content, put, part);
     }
 
-    private Written stream(ListedKeyVersion version, S3Request put, ContentPart part)
+    private Written stream(VersionContent content, S3Request put, ContentPart part)
             throws IOException {
-        try (ResponseStream body = part.open(source, version)) {
+        try (ResponseStream body = content.open(part)) {
             return Written.of(target.client().upload(put, body, part.sizeBytes(), context.meter()));
         }
     }

@@ -52,6 +52,11 @@ public final class VersionReader {
     private static final String WORD_START = "=?UTF-8?B?";
     private static final XmlElement UNSET = new XmlElement("", "", List.of());
 
+    /** The headers of a version. The first call may send the request. */
+    private interface Head {
+        Headers get() throws IOException;
+    }
+
     private final RemoteBucket bucket;
     private final S3Request get;
     private final Predicate<Attribute> isWanted;
@@ -74,11 +79,16 @@ public final class VersionReader {
                                     .withHeaders(WITH_CHECKSUMS)
                                     .withHeaders(Map.of(ObjectReads.REVISION, "true")));
         } catch (RejectedRequestException e) {
-            throw e.status() == 400
-                    ? new ProtocolException(
-                            "a version cannot be read; it may need a customer key (SSE-C)")
-                    : e;
+            throw explained(e);
         }
+    }
+
+    /** Adds the likely cause to the rejection of a HEAD or a GET. */
+    static IOException explained(RejectedRequestException rejection) {
+        return rejection.status() == 400
+                ? new ProtocolException(
+                        "a version cannot be read; it may need a customer key (SSE-C)")
+                : rejection;
     }
 
     /** Reads a key's current version. */
@@ -109,6 +119,19 @@ public final class VersionReader {
     }
 
     /**
+     * Reads a version that is about to be copied. Once the store is known not to be CyxCloud, the
+     * GET of the content replaces the HEAD. It stays the last request, so that it detects an
+     * overwrite since the listing.
+     */
+    static RemoteVersion read(
+            RemoteBucket bucket, VersionContent content, Predicate<Attribute> isWanted)
+            throws IOException {
+        return content.isWhole() && bucket.client().missingFeatures().contains(AttributeValue.NAME)
+                ? read(bucket, content.version(), content::headers, false, isWanted)
+                : read(bucket, content.version(), isWanted);
+    }
+
+    /**
      * Completes the response to a HEAD.
      *
      * @param isWanted selects among tags, locks, grants and annotations, which take requests and
@@ -121,24 +144,36 @@ public final class VersionReader {
             Headers head,
             Predicate<Attribute> isWanted)
             throws IOException {
+        boolean hasValue = "CyxCloud".equals(head.first("server"));
+        if (!hasValue) {
+            bucket.client().missingFeatures().add(AttributeValue.NAME);
+        }
+        // The headers and the tags are exact, so they alone do not justify loading the codec.
+        boolean usesValue =
+                hasValue && (isWanted.test(Attribute.GRANTS) || isWanted.test(Attribute.RETENTION));
+        return read(bucket, version, () -> head, usesValue, isWanted);
+    }
+
+    private static RemoteVersion read(
+            RemoteBucket bucket,
+            ListedKeyVersion version,
+            Head head,
+            boolean usesValue,
+            Predicate<Attribute> isWanted)
+            throws IOException {
         VersionReader reader = new VersionReader(bucket, version, isWanted);
         try {
-            // The headers and the tags are exact, so they alone do not justify loading the codec.
-            boolean usesValue =
-                    "CyxCloud".equals(head.first("server"))
-                            && (isWanted.test(Attribute.GRANTS)
-                                    || isWanted.test(Attribute.RETENTION));
             ObjectAttributes value = usesValue ? reader.value() : null;
-            ObjectAttributes attributes = value == null ? reader.rendered(head) : value;
             Map<String, String> annotations =
                     isWanted.test(Attribute.ANNOTATIONS) ? reader.annotations() : Map.of();
+            ObjectAttributes attributes = value == null ? reader.rendered(head) : value;
             return new RemoteVersion(
                     version,
                     attributes.withRetention(active(attributes.retention())),
-                    checksums(head),
+                    checksums(head.get()),
                     annotations,
                     Set.copyOf(reader.denied),
-                    Objects.toString(head.first(ObjectReads.REVISION), version.etag()));
+                    Objects.toString(head.get().first(ObjectReads.REVISION), version.etag()));
         } catch (S3Exception | IllegalArgumentException | UnreadableRecordException e) {
             throw new ProtocolException(
                     version.label() + " has an invalid attribute: " + e.getMessage());
@@ -170,9 +205,16 @@ public final class VersionReader {
     }
 
     /** Locks are requested, because S3 silently omits their headers without the permission. */
-    private ObjectAttributes rendered(Headers head) throws IOException {
-        ObjectHeaders metadata = ObjectHeaders.of(decoded(head));
+    private ObjectAttributes rendered(Head last) throws IOException {
         XmlElement tags = xml(Attribute.TAGS, "tagging").child("TagSet");
+        Retention retention =
+                bucket.locked() ? retention(xml(Attribute.RETENTION, "retention")) : null;
+        boolean isHeld =
+                bucket.locked()
+                        && "ON".equals(xml(Attribute.LEGAL_HOLD, "legal-hold").childText("Status"));
+        Acl acl = acl(xml(Attribute.GRANTS, "acl"));
+        Headers head = last.get();
+        ObjectHeaders metadata = ObjectHeaders.of(decoded(head));
         String key = head.first("x-amz-server-side-encryption-aws-kms-key-id");
         return new ObjectAttributes(
                 Objects.toString(
@@ -180,10 +222,9 @@ public final class VersionReader {
                 metadata.system(),
                 metadata.user(),
                 tags == null ? Map.of() : Tagging.parse(tags, Tagging.OBJECT_TAGS_MAX),
-                bucket.locked() ? retention(xml(Attribute.RETENTION, "retention")) : null,
-                bucket.locked()
-                        && "ON".equals(xml(Attribute.LEGAL_HOLD, "legal-hold").childText("Status")),
-                acl(xml(Attribute.GRANTS, "acl")),
+                retention,
+                isHeld,
+                acl,
                 key == null
                         ? null
                         : new Encryption.KmsEncryption(

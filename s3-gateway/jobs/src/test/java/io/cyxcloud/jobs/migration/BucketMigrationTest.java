@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,47 @@ class BucketMigrationTest {
         client = connect();
         client.call(S3Request.of("PUT", BUCKET, ""));
         bucket = metadata.bucket(BUCKET).orElseThrow().bucket();
+    }
+
+    @Test
+    void afterTheFirstCopiesAnObjectTakesTwoRequests() throws IOException {
+        putFirstCopies();
+        minio.put("last", "content");
+        minio.tag("last", "kept");
+
+        assertThat(problems(RunMode.COPY)).isEmpty();
+
+        assertThat(minio.requestsFor("last")).containsExactly("GET [tagging]", "GET []");
+        assertThat(problems(RunMode.VERIFY_CONTENT)).isEmpty();
+    }
+
+    @Test
+    void aCopyNeverGetsTheTagsOfALaterWrite() throws IOException {
+        putFirstCopies();
+        minio.put("last", "private");
+        minio.beforeTagging(() -> {
+            if (minio.requestsFor("last").contains("GET [tagging]")) {
+                minio.put("last", "public");
+                minio.tag("last", "public");
+            }
+        });
+
+        assertThat(problems(RunMode.COPY)).containsOnlyKeys("last");
+
+        assertThat(status(request("HEAD", "last"))).isEqualTo(404);
+    }
+
+    @Test
+    void aGetThatNeedsACustomerKeyIsExplained() throws IOException {
+        putFirstCopies();
+        minio.put("sse-c", "content");
+
+        assertThat(problems(RunMode.COPY).get("sse-c")).contains("customer key");
+    }
+
+    /** Puts more keys than are copied at once, so that the kind of store is known after them. */
+    private void putFirstCopies() {
+        IntStream.range(0, 40).forEach(number -> minio.put("first-" + number, "content"));
     }
 
     @Test

@@ -11,11 +11,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,8 @@ final class FakeMinio implements AutoCloseable {
     private final Map<String, Stored> objects = new ConcurrentSkipListMap<>();
     private final Map<String, String> settings = new ConcurrentHashMap<>();
     private final AtomicLong clockMs = new AtomicLong(1_700_000_000_000L);
+    private final List<String> objectRequests = new CopyOnWriteArrayList<>();
+    private volatile Runnable onTagging = () -> {};
     private volatile int failure;
     private volatile String serverHeader = "MinIO";
     private volatile String codePrefix = "XMinio";
@@ -76,6 +80,19 @@ final class FakeMinio implements AutoCloseable {
         codePrefix = prefix;
     }
 
+    /** Returns the method and the query of each request for a key so far. */
+    List<String> requestsFor(String key) {
+        return objectRequests.stream()
+                .filter(request -> request.startsWith(key + " "))
+                .map(request -> request.substring(key.length() + 1))
+                .toList();
+    }
+
+    /** Runs an action before each request for tags is served. */
+    void beforeTagging(Runnable action) {
+        onTagging = action;
+    }
+
     /** Fails all requests with a status. */
     void failWith(int status) {
         failure = status;
@@ -92,6 +109,10 @@ final class FakeMinio implements AutoCloseable {
         query.remove("");
         String prefix = query.getOrDefault("prefix", "");
         String after = query.getOrDefault("start-after", "");
+        objectRequests.add(key + " " + exchange.getRequestMethod() + " " + query.keySet());
+        if (!key.isEmpty() && query.containsKey("tagging")) {
+            onTagging.run();
+        }
         Stored object = objects.get(key);
         if (failure != 0) {
             fail(exchange, failure, "Failure");
@@ -101,7 +122,7 @@ final class FakeMinio implements AutoCloseable {
             fail(exchange, 400, "XMinioInvalidObjectName");
         } else if ((after + "/" + prefix).matches("(.*/)?\\.\\.?(/.*)?")) {
             fail(exchange, 400, codePrefix + "InvalidResourceName");
-        } else if (key.equals("sse-c")) {
+        } else if (key.equals("sse-c") && !query.containsKey("tagging")) {
             fail(exchange, 400, "InvalidRequest");
         } else if (query.containsKey("list-type")) {
             send(exchange, 200, listing(prefix, after));
