@@ -81,6 +81,10 @@ final class AwsSettings {
         return rest;
     }
 
+    private Optional<URI> endpointIn(String variable) {
+        return variable(variable).map(text -> S3Endpoint.parseUrl(variable, text));
+    }
+
     /**
      * Returns the endpoint, or empty if nothing names one.
      *
@@ -89,14 +93,15 @@ final class AwsSettings {
     Optional<URI> endpoint() {
         Optional<URI> found =
                 Optional.ofNullable(given.endpoint())
-                        .or(() -> variable("AWS_ENDPOINT_URL_S3"))
-                        .or(() -> variable("AWS_ENDPOINT_URL"))
+                        .map(text -> S3Endpoint.parseUrl("endpoint", text))
+                        .or(() -> endpointIn("AWS_ENDPOINT_URL_S3"))
+                        .or(() -> endpointIn("AWS_ENDPOINT_URL"))
                         .or(() ->
                                 property("services")
                                         .flatMap(name -> profiles.getSection("services", name))
-                                        .flatMap(services -> services.property("s3.endpoint_url")))
-                        .or(() -> property("endpoint_url"))
-                        .map(S3Endpoint::parseUrl);
+                                        .flatMap(services -> services.property("s3.endpoint_url"))
+                                        .or(() -> property("endpoint_url"))
+                                        .map(text -> S3Endpoint.parseUrl("endpoint_url", text)));
         if (found.isPresent()) {
             return found;
         }

@@ -159,7 +159,7 @@ public final class ArchiveLocation {
         String endpoint =
                 environment.getOrDefault(
                         "AWS_ENDPOINT_URL", "https://s3." + region + ".amazonaws.com");
-        URI url = S3Endpoint.parseUrl(endpoint);
+        URI url = S3Endpoint.parseUrl("AWS_ENDPOINT_URL", endpoint);
         var credentials =
                 AwsCredentialsProviderChain.of(
                         EnvironmentVariableCredentialsProvider.create(),

@@ -85,13 +85,13 @@ public final class S3Endpoint implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Parses an endpoint's URL, or throws {@link OperatorException}. */
-    public static URI parseUrl(String text) {
+    /** Parses an endpoint's URL, or throws an {@link OperatorException} that names its source. */
+    public static URI parseUrl(String source, String text) {
         return HttpUrl.parseOrigin(text)
                 .orElseThrow(() ->
                         new OperatorException(
-                                "invalid endpoint '%s': expected http://HOST:PORT, without a bucket or path"
-                                        .formatted(text)));
+                                "invalid %s '%s': expected http://HOST:PORT, without a bucket or path"
+                                        .formatted(source, text)));
     }
 
     /** Returns a provider of one fixed key pair. */
