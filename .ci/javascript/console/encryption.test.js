@@ -17,11 +17,11 @@ test('root creates, disables and enables a key', async () => {
     await tab.checkAccessibility('encryption');
 
     // The newest key is in the last row.
-    await tab.page.click('tbody tr:last-child button:last-child');
+    await tab.page.locator('tbody tr:last-child button:last-child').click();
     await tab.submit('Disable');
     await tab.see('Disabled');
     await eventually(() => assert.rejects(read(Bucket, 'k')));
-    await tab.page.click('tbody tr:last-child button:last-child');
+    await tab.page.locator('tbody tr:last-child button:last-child').click();
     await tab.submit('Enable');
     assert.equal(await eventually(() => read(Bucket, 'k')), 'text');
   });

@@ -34,7 +34,7 @@ test('root creates a user, and changes its policies', async () => {
     await tab.fill('Policy name', 'no-buckets');
     await tab.fill('Template', 'Deny creating buckets');
     await tab.see('The policy is valid.');
-    await (await tab.page.$('.CodeMirror')).click();
+    await tab.page.locator('.CodeMirror').click();
     await tab.page.keyboard.press('Tab');
     assert.equal(await tab.page.$('.CodeMirror :focus'), null);
     await tab.checkAccessibility('policy-editor');
