@@ -294,9 +294,11 @@ class SnapshotIT {
                     .call(
                             policies.detach(),
                             new PolicyApi.Binding(bucket, "administrator:" + bucket));
+            // Until the detachment applies, a real restore would be allowed.
             eventually(() ->
-                    assertThatThrownBy(() -> restore(user))
+                    assertThatThrownBy(() -> restore(user, true))
                             .hasMessageContaining("admin:ListSnapshots"));
+            assertThatThrownBy(() -> restore(user)).hasMessageContaining("admin:ListSnapshots");
         }
         assertThat(root.versions(bucket)).extracting(ListedKeyVersion::key).containsExactly("open");
     }
@@ -321,10 +323,14 @@ class SnapshotIT {
     }
 
     private HistoryApi.RestoreResult restore(AdminClient client) throws Exception {
+        return restore(client, false);
+    }
+
+    private HistoryApi.RestoreResult restore(AdminClient client, boolean dryRun) throws Exception {
         return AdminJobs.run(
                 client,
                 HistoryApi.RESTORE,
-                new HistoryApi.RestoreRequest(bucket, null, null, "s", 0, false, false),
+                new HistoryApi.RestoreRequest(bucket, null, null, "s", 0, dryRun, false),
                 HistoryApi.RestoreResult.class,
                 _ -> {});
     }
