@@ -15,6 +15,7 @@ import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.jobs.engine.BuiltInJob;
 import io.cyxcloud.jobs.engine.JobRun;
+import io.cyxcloud.jobs.engine.JobSignal;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.migration.core.RunMode;
@@ -43,17 +44,19 @@ public final class JobRoutes {
     private final Metadata metadata;
     private final JobStore store;
     private final Jobs reports;
+    private final JobSignal signal;
     private final Caller caller;
 
     private JobRoutes(AdminCluster cluster, Caller caller)
             throws IOException, InterruptedException {
-        this(cluster.metadata(), Jobs.of(cluster), caller);
+        this(cluster.metadata(), Jobs.of(cluster), cluster.jobSignal(), caller);
     }
 
-    JobRoutes(Metadata metadata, Jobs reports, Caller caller) {
+    JobRoutes(Metadata metadata, Jobs reports, JobSignal signal, Caller caller) {
         this.metadata = metadata;
         this.store = new JobStore(metadata);
         this.reports = reports;
+        this.signal = signal;
         this.caller = caller;
     }
 
@@ -210,7 +213,7 @@ public final class JobRoutes {
         }
     }
 
-    JobApi.Job update(JobApi.JobUpdate request) {
+    JobApi.Job update(JobApi.JobUpdate request) throws InterruptedException {
         if (reports.contains(request.id())) {
             throw AdminException.conflict("a report can only be cancelled");
         }
@@ -255,11 +258,28 @@ public final class JobRoutes {
         return job.state().hasEnded() ? job : job.withState(JobState.CANCELLED);
     }
 
-    private JobApi.Job change(String id, UnaryOperator<JobRow> change) {
-        return view(
-                metadata,
+    private JobApi.Job change(String id, UnaryOperator<JobRow> change) throws InterruptedException {
+        JobRow changed =
                 store.update(id, job -> change.apply(controlled(job)))
-                        .orElseThrow(() -> Jobs.notFound(id)));
+                        .orElseThrow(() -> Jobs.notFound(id));
+        signal.raise();
+        return view(metadata, awaitStop(changed));
+    }
+
+    /** Returns a paused or ended job once its worker has left it, or can begin no further write. */
+    private JobRow awaitStop(JobRow changed) throws InterruptedException {
+        JobRow job = changed;
+        for (long polls = JobRun.WRITE_WINDOW.dividedBy(POLL);
+                polls > 0 && job.state() != JobState.RUNNING && !job.lease().owner().isEmpty();
+                polls--) {
+            Thread.sleep(POLL);
+            JobRow now = metadata.job(job.id()).orElse(null);
+            if (now == null) {
+                break;
+            }
+            job = now;
+        }
+        return job.spec().equals(changed.spec()) ? job : changed;
     }
 
     private JobRow visible(JobRow job) {

@@ -8,12 +8,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.admin.Accounts;
 import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.events.job.JobKind;
+import io.cyxcloud.events.job.JobProgress;
+import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.job.JobState;
+import io.cyxcloud.jobs.engine.JobSignal;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.placement.api.row.BucketRow;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which accounts' jobs a caller reaches. */
 class JobRoutesTest {
@@ -21,6 +28,7 @@ class JobRoutesTest {
 
     private final Accounts accounts = new Accounts();
     private final Jobs reports = new Jobs();
+    private final JobSignal signal = new JobSignal();
 
     @AfterEach
     void close() {
@@ -28,7 +36,7 @@ class JobRoutesTest {
     }
 
     private JobRoutes routes(Caller caller) {
-        return new JobRoutes(accounts.metadata, reports, caller);
+        return new JobRoutes(accounts.metadata, reports, signal, caller);
     }
 
     private List<String> listed(Caller caller) {
@@ -47,7 +55,7 @@ class JobRoutesTest {
     }
 
     @Test
-    void aWildcardReachesOnlyTheJobsOfTheCallersAccount() {
+    void aWildcardReachesOnlyTheJobsOfTheCallersAccount() throws InterruptedException {
         String roots = restore(accounts.create("own", Accounts.ROOT));
         String tenants = restore(accounts.create("theirs", Accounts.TENANT));
 
@@ -61,6 +69,31 @@ class JobRoutesTest {
         assertThatThrownBy(() -> routes(WILDCARD).cancel(tenants)).hasMessageContaining("no job");
         assertThat(routes(WILDCARD).update(new JobApi.JobUpdate(roots, true, null)).state())
                 .isEqualTo(JobState.PAUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPauseOrCancellationReturnsWhatTheWorkerSavedLast(boolean cancels) throws Exception {
+        String id = restore(accounts.create("own", Accounts.ROOT));
+        var store = new JobStore(accounts.metadata);
+        var _ = store.update(id, job -> job.withLease(job.lease().next("worker")));
+        JobRoutes routes = routes(Caller.operator());
+        var response =
+                new FutureTask<>(() ->
+                        cancels
+                                ? routes.cancel(id)
+                                : routes.update(new JobApi.JobUpdate(id, true, null)));
+        Thread.startVirtualThread(response);
+
+        assertThat(signal.await(Duration.ofMinutes(1))).isTrue();
+        var _ = store.update(id, JobRoutesTest::leftAfterSevenKeys);
+
+        assertThat(response.get().done()).isEqualTo(7);
+    }
+
+    private static JobRow leftAfterSevenKeys(JobRow job) {
+        return job.withLease(job.lease().released())
+                .withProgress(new JobProgress("", 7, "", "", 0, List.of()));
     }
 
     @Test

@@ -42,6 +42,11 @@ public final class JobRun {
     /** A job that has work, and is not saved for this long, goes to another worker. */
     public static final Duration LEASE = RENEWAL.multipliedBy(4);
 
+    /**
+     * How long after a save a run may begin a write. A save tells it of a pause or cancellation.
+     */
+    public static final Duration WRITE_WINDOW = LEASE.dividedBy(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
 
     /** For a continuous job whose failure needs an operator. */
@@ -143,7 +148,7 @@ public final class JobRun {
     }
 
     private boolean needsRenewal() {
-        return !isStopped() && nanoTime.getAsLong() - savedNs > LEASE.toNanos() / 2;
+        return !isStopped() && nanoTime.getAsLong() - savedNs > WRITE_WINDOW.toNanos();
     }
 
     /**

@@ -5,8 +5,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the worker of this process about a new job. Other workers find it at their next poll.
- * Thread-safe.
+ * Tells the worker of this process about a new or changed job. Other workers find it at their next
+ * poll. Thread-safe.
  */
 public final class JobSignal implements AutoCloseable {
     private final Semaphore raised = new Semaphore(0);
