@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,9 +95,10 @@ record KeyMigration(
                         ledger.problem(key, version.label() + " is missing");
             }
         }
+        Set<ListedKeyVersion.Identity> doubtful = new HashSet<>();
         for (KeyPlan.Pair pair : plan.copied()) {
-            if (!pair.source().marker()) {
-                compare(copier, pair);
+            if (!pair.source().marker() && !compare(copier, pair)) {
+                doubtful.add(pair.source().identity());
             }
         }
         // A key that fails is repeated, so what changes nothing is counted only now.
@@ -120,7 +122,15 @@ record KeyMigration(
         // What is here may be newer than a version that is not copied.
         if (plan.blocked().isEmpty() && purged.isEmpty()) {
             for (ListedKeyVersion version : plan.extra()) {
-                removeExtra(version);
+                // Listings cannot tell equal content of one second apart, so this may be the copy.
+                if (doubtful.contains(version.identity())) {
+                    ledger.problem(
+                            key,
+                            version.label()
+                                    + " is here more often than at the source, with other attributes; delete the wrong one by its id");
+                } else {
+                    removeExtra(version);
+                }
             }
         }
     }
@@ -196,12 +206,14 @@ record KeyMigration(
                                 .call(target.request("DELETE", version).withHeaders(condition)));
     }
 
-    private void compare(VersionCopier copier, KeyPlan.Pair pair) throws IOException {
+    /** Returns whether the copy has all attributes that cannot be updated. */
+    private boolean compare(VersionCopier copier, KeyPlan.Pair pair) throws IOException {
         String key = pair.source().key();
         String label = pair.source().label();
         CopiedVersion both = copier.pair(pair.source(), pair.target());
+        Set<Attribute> differences = both.differences();
         for (Attribute attribute :
-                both.differences().stream()
+                differences.stream()
                         .sorted(Comparator.comparingInt(CopiedVersion.MUTABLE::indexOf))
                         .toList()) {
             String subject = "the " + attribute.label() + " of " + label;
@@ -233,6 +245,7 @@ record KeyMigration(
         if (mode == RunMode.VERIFY_CONTENT && !hasSameContent(pair)) {
             ledger.problem(key, "the content of " + label + " differs" + RECOPY);
         }
+        return CopiedVersion.MUTABLE.containsAll(differences);
     }
 
     private void resolve(String key, String difference, String action, Change change)

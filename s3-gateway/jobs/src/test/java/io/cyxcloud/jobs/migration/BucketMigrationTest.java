@@ -19,6 +19,9 @@ import io.cyxcloud.events.value.RequestOrigin;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.jobs.MemoryGateway;
+import io.cyxcloud.jobs.copy.RemoteBucket;
+import io.cyxcloud.jobs.copy.VersionCopier;
+import io.cyxcloud.jobs.copy.core.ListedKeyVersion;
 import io.cyxcloud.jobs.engine.JobSecrets;
 import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.core.MigrationFinding;
@@ -43,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +134,33 @@ class BucketMigrationTest {
         minio.put("sse-c", "content");
 
         assertThat(problems(RunMode.COPY).get("sse-c")).contains("customer key");
+    }
+
+    @Test
+    void ofTwoVersionsThatListAlikeTheSourcesIsNeverDeleted() throws IOException {
+        minio.put("k", "same");
+        ListedKeyVersion version;
+        try (RawS3Client from = minio.store().open()) {
+            version = RemoteBucket.current(from, BUCKET).versionsOf("k").getFirst();
+        }
+        RemoteBucket.current(client, BUCKET).setVersioning("Enabled");
+        String after = "none";
+        for (String type : List.of("text/deleted", "text/x")) {
+            S3Request put =
+                    request("PUT", "k")
+                            .withHeaders(Map.of("content-type", type))
+                            .withHeaders(
+                                    VersionCopier.importHeaders(
+                                            version, ImportHeaders.AFTER, after));
+            after =
+                    client.call(put, "same".getBytes(UTF_8)).first("x-amz-version-id")
+                            + " "
+                            + version.etag();
+        }
+
+        assertThat(run(RunMode.COPY)).anyMatch(problem -> problem.text().contains("more often"));
+
+        assertThat(client.call(request("HEAD", "k")).first("content-type")).isEqualTo("text/x");
     }
 
     /** Puts more keys than are copied at once, so that the kind of store is known after them. */
@@ -407,6 +438,11 @@ class BucketMigrationTest {
 
     /** Runs over the bucket, and returns the only problem of each key. */
     private Map<String, String> problems(RunMode mode) throws IOException {
+        return run(mode).collect(Collectors.toMap(MigrationFinding::key, MigrationFinding::text));
+    }
+
+    /** Runs a migration, and returns its problems. */
+    private Stream<MigrationFinding> run(RunMode mode) throws IOException {
         findings.clear();
         var ledger = new RunLedger(BUCKET, MigrationProgress.START, findings::add, _ -> {});
         ledger.target(LocalBucket.of(metadata, keys, BUCKET));
@@ -415,9 +451,7 @@ class BucketMigrationTest {
                 RawS3Client to = connect().sending(ReadThrough.HEADER, access)) {
             new BucketMigration(from, BUCKET, to, BUCKET, mode, mode == RunMode.COPY, ledger).run();
         }
-        return findings.stream()
-                .filter(one -> one.level() == MigrationFinding.Level.PROBLEM)
-                .collect(Collectors.toMap(MigrationFinding::key, MigrationFinding::text));
+        return findings.stream().filter(one -> one.level() == MigrationFinding.Level.PROBLEM);
     }
 
     private void purge(String key) {
