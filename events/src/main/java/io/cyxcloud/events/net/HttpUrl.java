@@ -22,8 +22,11 @@ public final class HttpUrl {
         }
     }
 
-    /** Like {@link #parse}, for a URL without a path, query or fragment. It may end in a slash. */
+    /**
+     * Like {@link #parse}, for a URL without a user, path, query or fragment. It may end in a
+     * slash.
+     */
     public static Optional<URI> parseOrigin(String text) {
-        return parse(text).filter(_ -> text.matches("https?://[^/?#]+/?"));
+        return parse(text).filter(_ -> text.matches("https?://[^@/?#]+/?"));
     }
 }

@@ -13,6 +13,7 @@ class HttpUrlTest {
         "http://[::1]:9000, true, true",
         "https://host/path?query, true, false",
         "http://host?query, true, false",
+        "http://user:password@host, true, false",
         "http://host:65536, false, false",
         "http://host:99999999999, false, false",
         "http://two words, false, false",

@@ -56,8 +56,11 @@ class AwsSettingsTest {
                 .isPresent();
         for (String url : List.of("http://e/bucket", "http://e//", "http://e?a", "http://e/#a")) {
             assertThatThrownBy(() -> settings(null, Map.of("AWS_ENDPOINT_URL", url)).endpoint())
-                    .hasMessageContainingAll("AWS_ENDPOINT_URL", "without a bucket or path");
+                    .hasMessageContainingAll("AWS_ENDPOINT_URL", "bucket or path");
         }
+        assertThatThrownBy(() ->
+                        settings(null, Map.of("AWS_ENDPOINT_URL", "http://u:secret@e")).endpoint())
+                .hasMessageContaining("'http://...@e'");
     }
 
     @Test

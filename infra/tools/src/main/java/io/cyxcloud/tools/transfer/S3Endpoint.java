@@ -90,8 +90,11 @@ public final class S3Endpoint implements AutoCloseable {
         return HttpUrl.parseOrigin(text)
                 .orElseThrow(() ->
                         new OperatorException(
-                                "invalid %s '%s': expected http://HOST:PORT, without a bucket or path"
-                                        .formatted(source, text)));
+                                "invalid %s '%s': expected http://HOST:PORT, without a user, bucket or path"
+                                        .formatted(
+                                                source,
+                                                text.replaceFirst(
+                                                        "(?s)^(\\w+://)?.*@", "$1...@"))));
     }
 
     /** Returns a provider of one fixed key pair. */
