@@ -6,6 +6,7 @@ import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.migration.MigrationApi;
 import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.Terminal;
+import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.jobs.migration.MigrationJob;
 import io.cyxcloud.jobs.migration.RemoteStore;
@@ -66,6 +67,7 @@ final class MigrationRuns {
     }
 
     void start(RunMode mode, boolean readThrough) throws IOException, InterruptedException {
+        JobApi.checkRate(JobKind.MIGRATION, rate);
         forEach(bucket -> {
             JobApi.Job job =
                     client.call(

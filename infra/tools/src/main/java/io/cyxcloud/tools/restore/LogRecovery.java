@@ -126,8 +126,8 @@ public final class LogRecovery {
                                     String.join("; ", reasons));
             if (!acceptsLoss) {
                 throw new OperatorException(
-                        loss
-                                + ". Nothing was changed. Use --accept-loss to restore up to that time");
+                        "%s. Nothing was changed. Use --accept-loss to restore up to %s"
+                                .formatted(loss, Instant.ofEpochMilli(plan.recoveryPointMs())));
             }
             progress.accept(loss);
         }
