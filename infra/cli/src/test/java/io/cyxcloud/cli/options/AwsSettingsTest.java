@@ -56,7 +56,7 @@ class AwsSettingsTest {
                 .isPresent();
         for (String url : List.of("http://e/bucket", "http://e//", "http://e?a", "http://e/#a")) {
             assertThatThrownBy(() -> settings(null, Map.of("AWS_ENDPOINT_URL", url)).endpoint())
-                    .hasMessageContainingAll("AWS_ENDPOINT_URL", "bucket or path");
+                    .hasMessageContainingAll("AWS_ENDPOINT_URL", "without a user, bucket or path");
         }
         assertThatThrownBy(() ->
                         settings(null, Map.of("AWS_ENDPOINT_URL", "http://u:secret@e")).endpoint())

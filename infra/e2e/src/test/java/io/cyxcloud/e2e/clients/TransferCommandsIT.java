@@ -102,7 +102,7 @@ class TransferCommandsIT {
             machine.setEnvironment(
                     Map.of("AWS_ENDPOINT_URL", cluster.endpoint() + "/" + objects.name()));
             TestServer.Result created = machine.run("mb", "s3://inner");
-            assertThat(created.errors()).contains("bucket or path");
+            assertThat(created.errors()).contains("without a user, bucket or path");
             assertThat(created.exitCode()).isEqualTo(1);
             assertThat(objects.keys()).isEmpty();
             machine.setEnvironment(Map.of("AWS_ENDPOINT_URL", cluster.endpoint().toString()));
