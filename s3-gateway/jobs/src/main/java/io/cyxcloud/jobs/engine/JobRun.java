@@ -42,9 +42,7 @@ public final class JobRun {
     /** A job that has work, and is not saved for this long, goes to another worker. */
     public static final Duration LEASE = RENEWAL.multipliedBy(4);
 
-    /**
-     * How long after a save a run may begin a write. A save tells it of a pause or cancellation.
-     */
+    /** How long after a save a run may begin a write. A save detects a pause or cancellation. */
     public static final Duration WRITE_WINDOW = LEASE.dividedBy(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);

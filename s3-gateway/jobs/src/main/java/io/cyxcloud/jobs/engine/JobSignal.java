@@ -5,7 +5,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the worker of this process about a new or changed job. Other workers find it at their next
+ * Notifies the worker of this process of a new or changed job. Other workers find it at their next
  * poll. Thread-safe.
  */
 public final class JobSignal implements AutoCloseable {

@@ -122,7 +122,7 @@ record KeyMigration(
         // What is here may be newer than a version that is not copied.
         if (plan.blocked().isEmpty() && purged.isEmpty()) {
             for (ListedKeyVersion version : plan.extra()) {
-                // Listings cannot tell equal content of one second apart, so this may be the copy.
+                // Equal content of the same second lists alike, so this may be the right copy.
                 if (doubtful.contains(version.identity())) {
                     ledger.problem(
                             key,
