@@ -16,6 +16,7 @@ final class VersionContent implements AutoCloseable {
     private final RemoteBucket bucket;
     private final ListedKeyVersion version;
     private @Nullable ResponseStream unread;
+    private @Nullable Headers headers;
 
     VersionContent(RemoteBucket bucket, ListedKeyVersion version) {
         this.bucket = bucket;
@@ -36,12 +37,13 @@ final class VersionContent implements AutoCloseable {
      */
     Headers headers() throws IOException {
         try {
-            if (unread == null) {
+            if (headers == null) {
                 unread =
                         new ContentPart(0, 0, version.sizeBytes(), Map.of())
                                 .open(bucket, version, VersionReader.WITH_CHECKSUMS);
+                headers = unread.headers();
             }
-            return unread.headers();
+            return headers;
         } catch (RejectedRequestException e) {
             throw VersionReader.explained(e);
         }
