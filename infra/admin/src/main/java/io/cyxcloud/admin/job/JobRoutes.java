@@ -40,6 +40,8 @@ import java.util.stream.Stream;
 public final class JobRoutes {
     private static final int PAGE_MAX = 100;
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final String UNCONFIRMED_STOP =
+            "its worker has not confirmed the stop, so a write that it had begun can still arrive";
 
     private final Metadata metadata;
     private final JobStore store;
@@ -270,8 +272,12 @@ public final class JobRoutes {
     private JobRow awaitStop(JobRow changed) throws InterruptedException {
         JobRow job = changed;
         for (long polls = JobRun.WRITE_WINDOW.dividedBy(POLL);
-                polls > 0 && job.state() != JobState.RUNNING && !job.lease().owner().isEmpty();
+                job.state() != JobState.RUNNING && !job.lease().owner().isEmpty();
                 polls--) {
+            if (polls == 0) {
+                job = job.withProgress(job.progress().withProblem(UNCONFIRMED_STOP));
+                break;
+            }
             Thread.sleep(POLL);
             JobRow now = metadata.job(job.id()).orElse(null);
             if (now == null) {

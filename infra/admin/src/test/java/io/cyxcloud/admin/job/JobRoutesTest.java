@@ -89,6 +89,17 @@ class JobRoutesTest {
         var _ = store.update(id, JobRoutesTest::leftAfterSevenKeys);
 
         assertThat(response.get().done()).isEqualTo(7);
+        assertThat(response.get().message()).isEmpty();
+    }
+
+    @Test
+    void aCancellationWarnsIfTheWorkerDoesNotRespond() throws InterruptedException {
+        String id = restore(accounts.create("own", Accounts.ROOT));
+        var _ =
+                new JobStore(accounts.metadata)
+                        .update(id, job -> job.withLease(job.lease().next("hung")));
+
+        assertThat(routes(Caller.operator()).cancel(id).message()).contains("can still arrive");
     }
 
     private static JobRow leftAfterSevenKeys(JobRow job) {

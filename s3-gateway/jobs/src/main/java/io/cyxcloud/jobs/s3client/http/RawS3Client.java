@@ -26,6 +26,7 @@ import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -36,10 +37,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,9 @@ public final class RawS3Client implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 64;
     private static final int WRITES_IN_FLIGHT_MAX = 4;
     private static final int FILE_PIECE_BYTES = 256 << 10;
+
+    /** Longer than a pause or cancellation of a job waits before it warns of late writes. */
+    private static final int SENT_WRITE_SECONDS_MAX = 10;
 
     /** Below the time after which servers close an idle connection. */
     private static final int KEEPALIVE_SECONDS = 5;
@@ -112,7 +118,7 @@ public final class RawS3Client implements AutoCloseable {
     private final HttpClient http;
     private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
 
-    private volatile Runnable fence = () -> {};
+    private volatile @Nullable Runnable fence;
 
     private final Set<String> missingFeatures = ConcurrentHashMap.newKeySet();
 
@@ -188,7 +194,8 @@ public final class RawS3Client implements AutoCloseable {
 
     /**
      * Runs a check before each later request that may write, and returns this client. The check
-     * throws to prevent the request.
+     * throws to prevent the request. An interrupt does not abandon such a request once it is sent,
+     * unless it gets no response within 10 s.
      */
     public RawS3Client fencedBy(Runnable check) {
         fence = check;
@@ -321,8 +328,7 @@ public final class RawS3Client implements AutoCloseable {
                 var _ = exchange.request().end(held);
                 sent = true;
             }
-            try (ResponseStream response =
-                    ResponseStream.await(exchange.response()).requireSuccess()) {
+            try (ResponseStream response = awaitSuccess(request, exchange)) {
                 var _ = readAll(response);
                 return response.headers();
             }
@@ -349,13 +355,33 @@ public final class RawS3Client implements AutoCloseable {
                 !Set.of("PUT", "POST").contains(request.method())
                         ? exchange.request().end()
                         : exchange.request().end(Buffer.buffer(body));
-        return ResponseStream.await(exchange.response()).requireSuccess();
+        return awaitSuccess(request, exchange);
+    }
+
+    private ResponseStream awaitSuccess(S3Request request, Exchange exchange) throws IOException {
+        try {
+            return ResponseStream.await(exchange.response()).requireSuccess();
+        } catch (InterruptedIOException e) {
+            if (fenceOf(request) != null) {
+                // The job would otherwise count as stopped while this write can still arrive.
+                var _ =
+                        exchange.response()
+                                .otherwiseEmpty()
+                                .toCompletionStage()
+                                .toCompletableFuture()
+                                .completeOnTimeout(null, SENT_WRITE_SECONDS_MAX, TimeUnit.SECONDS)
+                                .join();
+            }
+            throw e;
+        }
+    }
+
+    private @Nullable Runnable fenceOf(S3Request request) {
+        return Set.of("GET", "HEAD").contains(request.method()) ? null : fence;
     }
 
     private Exchange begin(S3Request request, String payloadHash) throws IOException {
-        if (!Set.of("GET", "HEAD").contains(request.method())) {
-            fence.run();
-        }
+        Optional.ofNullable(fenceOf(request)).ifPresent(Runnable::run);
         String target = request.target(endpoint);
         Map<String, String> headers = new TreeMap<>(request.headers());
         headers.putAll(commonHeaders);

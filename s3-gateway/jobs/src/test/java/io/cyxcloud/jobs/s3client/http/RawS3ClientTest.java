@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.s3.auth.core.RequestSigner;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.InterruptedIOException;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,6 +60,35 @@ class RawS3ClientTest {
                 connection.getOutputStream().write(RESPONSE, 0, RESPONSE.length - 1);
                 partial.get().close();
                 assertThat(requests.readLine()).isNull();
+            }
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anInterruptedJobWaitsForTheResponseToItsWrite() throws Exception {
+        var signer = new RequestSigner("key", "secret", null, "us-east-1", "s3");
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var client =
+                        RawS3Client.ofGateway(
+                                        URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                                        signer,
+                                        null)
+                                .fencedBy(() -> {})) {
+            var delete =
+                    new FutureTask<>(() -> client.call(S3Request.of("DELETE", "bucket", "key")));
+            Thread job = Thread.startVirtualThread(delete);
+            try (Socket connection = server.accept()) {
+                awaitRequest(
+                        new BufferedReader(
+                                new InputStreamReader(connection.getInputStream(), UTF_8)));
+                job.interrupt();
+                // The wait before the interrupt has a timeout.
+                await().until(() -> job.getState() == Thread.State.WAITING || !job.isAlive());
+                assertThat(delete).isNotDone();
+
+                connection.getOutputStream().write(RESPONSE);
+                assertThatThrownBy(delete::get).hasCauseInstanceOf(InterruptedIOException.class);
             }
         }
     }
