@@ -53,6 +53,7 @@ install_for_tests() {
   command -v mkfs.ext4 >/dev/null || missing+=(e2fsprogs)
   command -v mkfs.xfs >/dev/null || missing+=(xfsprogs)
   command -v mkfs.btrfs >/dev/null || missing+=(btrfs-progs)
+  command -v bindfs >/dev/null || missing+=(bindfs)
   { command -v cc && pkgconf --exists fuse3; } &>/dev/null || missing+=(gcc libc6-dev pkgconf libfuse3-dev)
   [[ -z "${CYX_LONG:-}" ]] || missing+=(libfaketime libeatmydata1)
   # for the permissions of downloads

@@ -6,6 +6,7 @@ import io.cyxcloud.events.json.Json;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.config.ResourceBudget;
 import io.cyxcloud.runtime.error.OperatorException;
+import io.cyxcloud.runtime.process.CarrierWatch;
 import io.cyxcloud.runtime.process.FileOwners;
 import java.io.IOException;
 import java.net.BindException;
@@ -26,6 +27,7 @@ public final class ProcessMonitor implements AutoCloseable {
 
     private final ProcessMeters meters = new ProcessMeters();
     private final HealthChecks healthChecks = new HealthChecks();
+    private final CarrierWatch carriers = new CarrierWatch();
     private @Nullable AdminServer server;
     private @Nullable Path targetFile;
 
@@ -50,6 +52,7 @@ public final class ProcessMonitor implements AutoCloseable {
             AdminServer server = monitor.listen(config, defaultPort);
             monitor.server = server;
             monitor.meters.watchProcess();
+            monitor.carriers.start();
             InetSocketAddress address = server.address();
             LOG.info("metrics on http://{}:{}/metrics", config.host(), address.getPort());
             if (!config.targetFile().toString().isEmpty()) {
@@ -92,6 +95,7 @@ public final class ProcessMonitor implements AutoCloseable {
             server.close();
         }
         meters.close();
+        carriers.close();
     }
 
     private AdminServer listen(CyxConfig.Metrics config, int defaultPort) throws IOException {

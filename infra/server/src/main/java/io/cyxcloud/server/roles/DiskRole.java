@@ -155,7 +155,7 @@ public final class DiskRole {
             meters.watch(parts.add(context.meters()), started);
             HealthChecks health = context.healthChecks();
             if (isLabelled) {
-                var _ = health.register(node.id(), () -> readinessProblem(started));
+                var _ = health.register(node.id(), () -> knownProblem(started));
                 // The server is ready without this node, which may never finish stopping.
                 var _ = parts.<AutoCloseable>add(() -> health.remove(node.id()));
             } else {
@@ -175,18 +175,25 @@ public final class DiskRole {
 
     /** Returns why the node is not ready. A degraded node is ready, unless it needs a restart. */
     private static Optional<String> readinessProblem(StorageNode node) {
+        return node.disks().health() instanceof EngineHealth.Failed(String reason)
+                ? Optional.of(reason)
+                : otherProblem(node);
+    }
+
+    /** Does not touch the disk, because a server's monitor calls it and must outlive a hang. */
+    private static Optional<String> knownProblem(StorageNode node) {
+        return node.disks().engines().getFirst().knownFailure().or(() -> otherProblem(node));
+    }
+
+    private static Optional<String> otherProblem(StorageNode node) {
         if (node.advertisedEndpoint().isEmpty()) {
             return Optional.of(
                     "no relay in disk.relays accepted this disk; see its log for the reason");
         }
-        return switch (node.disks().health()) {
-            case EngineHealth.Healthy(), EngineHealth.Degraded _ ->
-                    node.disks().engines().stream()
-                            .filter(engine -> !engine.isLost())
-                            .flatMap(engine -> engine.damage().reopenReason().stream())
-                            .findFirst();
-            case EngineHealth.Failed(String reason) -> Optional.of(reason);
-        };
+        return node.disks().engines().stream()
+                .filter(engine -> !engine.isLost())
+                .flatMap(engine -> engine.damage().reopenReason().stream())
+                .findFirst();
     }
 
     private static Reconciliation reconciliation(

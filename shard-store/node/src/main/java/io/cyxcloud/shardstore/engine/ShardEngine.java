@@ -434,18 +434,16 @@ public final class ShardEngine implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the current health. Queries the file system, but is cheap enough to call every
-     * second.
-     */
+    /** Returns why the disk was lost or became read-only. Does not block. */
+    public Optional<String> knownFailure() {
+        return Optional.ofNullable(lostReason).or(() -> Optional.ofNullable(log.readOnlyReason()));
+    }
+
+    /** Returns the current health. Queries the file system, so it blocks while a mount hangs. */
     public EngineHealth health() {
-        String lost = lostReason;
-        if (lost != null) {
-            return new EngineHealth.Failed(lost);
-        }
-        String fault = log.readOnlyReason();
-        if (fault != null) {
-            return new EngineHealth.Failed(fault);
+        Optional<String> failure = knownFailure();
+        if (failure.isPresent()) {
+            return new EngineHealth.Failed(failure.get());
         }
         try {
             long remaining = log.remainingBytes();
