@@ -127,7 +127,8 @@ class AdminCommandsTest {
     }
 
     private static JobApi.Job job(JobState state) {
-        return new JobApi.Job(ID, "RESTORE", "", "root", state, "", false, 0, 0, 0, 0, 0, "", null);
+        return new JobApi.Job(
+                ID, "RESTORE", "", "root", state, "", false, 0, 0, 0, 0, 0, "", null, null);
     }
 
     private int cancel(JobState state) throws IOException {

@@ -112,6 +112,11 @@ export function toast(textOrFailure, undo) {
   else setTimeout(() => notice.remove(), undo ? UNDO_MS : TOAST_MS);
 }
 
+/** Shows the warning of a response that has stopped a job, if it has one. */
+export function showWarning({warning}) {
+  if (warning) toast(new Error(warning));
+}
+
 window.addEventListener('hashchange', () => {
   for (const notice of document.querySelectorAll('.toast.bad'))
     if (notice.page && notice.page !== location.hash) notice.remove();
@@ -299,10 +304,8 @@ export function copyable(label, text) {
 export async function follow(started, container, signal) {
   const bar = el('progress', {'aria-label': started.description});
   const count = el('span', {class: 'quiet-text'});
-  container.replaceChildren(
-    bar,
-    el('div', {class: 'row'}, count, can('cancelJob') && button('Stop', () => post('jobs/cancel', {id: started.id}))),
-  );
+  const stop = () => post('jobs/cancel', {id: started.id}).then(showWarning);
+  container.replaceChildren(bar, el('div', {class: 'row'}, count, can('cancelJob') && button('Stop', stop)));
   let job = started;
   try {
     while (job.state === 'RUNNING' || job.state === 'PAUSED') {

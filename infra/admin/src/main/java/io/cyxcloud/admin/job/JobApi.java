@@ -29,6 +29,7 @@ public final class JobApi {
      * @param total the number of items; 0 if unknown
      * @param message the progress or the outcome, and the reason for a failure
      * @param result the report so far, whose form the starting endpoint describes
+     * @param warning present if the request has stopped the job, but a write can still arrive
      */
     public record Job(
             String id,
@@ -44,7 +45,8 @@ public final class JobApi {
             long done,
             long total,
             String message,
-            @Nullable JsonNode result) {}
+            @Nullable JsonNode result,
+            @Nullable String warning) {}
 
     public record JobId(String id) {}
 

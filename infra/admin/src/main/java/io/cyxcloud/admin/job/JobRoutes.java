@@ -30,18 +30,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the endpoints for jobs, both for those in the log and for this process's reports. */
 public final class JobRoutes {
     private static final int PAGE_MAX = 100;
     private static final Duration POLL = Duration.ofMillis(100);
     private static final String UNCONFIRMED_STOP =
-            "its worker has not confirmed the stop, so a write that it had begun can still arrive";
+            "a worker has not confirmed the stop, so a write that it had begun can still arrive";
 
     private final Metadata metadata;
     private final JobStore store;
@@ -128,6 +130,10 @@ public final class JobRoutes {
 
     /** Returns a job as the API shows it. */
     public static JobApi.Job view(Metadata metadata, JobRow job) {
+        return view(metadata, job, null);
+    }
+
+    private static JobApi.Job view(Metadata metadata, JobRow job, @Nullable String warning) {
         JobSpec spec = job.spec();
         JobProgress progress = job.progress();
         long nowMs = System.currentTimeMillis();
@@ -160,7 +166,8 @@ public final class JobRoutes {
                 progress.count(),
                 0,
                 parts.stream().filter(part -> !part.isEmpty()).collect(Collectors.joining("; ")),
-                result);
+                result,
+                warning);
     }
 
     JobApi.JobList list(JobApi.JobsRequest request) {
@@ -265,27 +272,41 @@ public final class JobRoutes {
                 store.update(id, job -> change.apply(controlled(job)))
                         .orElseThrow(() -> Jobs.notFound(id));
         signal.raise();
-        return view(metadata, awaitStop(changed));
+        return awaitStop(metadata, changed);
     }
 
-    /** Returns a paused or ended job once its worker has left it, or can begin no further write. */
-    private JobRow awaitStop(JobRow changed) throws InterruptedException {
+    /** Stops a job as a pause does, removes it, and returns its last view if it existed. */
+    public static Optional<JobApi.Job> remove(Metadata metadata, JobSignal signal, String id)
+            throws InterruptedException {
+        var store = new JobStore(metadata);
+        Optional<JobRow> paused = store.update(id, job -> job.withState(JobState.PAUSED));
+        if (paused.isEmpty()) {
+            return Optional.empty();
+        }
+        signal.raise();
+        JobApi.Job last = awaitStop(metadata, paused.get());
+        store.remove(id);
+        return Optional.of(last);
+    }
+
+    /** Shows a paused or ended job once its workers have left it, or can begin no further write. */
+    private static JobApi.Job awaitStop(Metadata metadata, JobRow changed)
+            throws InterruptedException {
         JobRow job = changed;
         for (long polls = JobRun.WRITE_WINDOW.dividedBy(POLL);
-                job.state() != JobState.RUNNING && !job.lease().owner().isEmpty();
+                job.state() != JobState.RUNNING && new JobStore(metadata).hasWorker(job);
                 polls--) {
             if (polls == 0) {
-                job = job.withProgress(job.progress().withProblem(UNCONFIRMED_STOP));
-                break;
+                return view(metadata, job, UNCONFIRMED_STOP);
             }
             Thread.sleep(POLL);
             JobRow now = metadata.job(job.id()).orElse(null);
-            if (now == null) {
+            if (now == null || !now.spec().equals(changed.spec())) {
                 break;
             }
             job = now;
         }
-        return job.spec().equals(changed.spec()) ? job : changed;
+        return view(metadata, job);
     }
 
     private JobRow visible(JobRow job) {

@@ -256,7 +256,8 @@ public final class Jobs implements AutoCloseable {
                     done,
                     total,
                     message,
-                    withResult ? result : null);
+                    withResult ? result : null,
+                    null);
         }
     }
 }

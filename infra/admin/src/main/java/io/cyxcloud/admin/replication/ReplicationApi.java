@@ -1,7 +1,6 @@
 package io.cyxcloud.admin.replication;
 
 import io.cyxcloud.admin.api.Endpoint;
-import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.jobs.migration.RemoteStore;
 
@@ -27,13 +26,13 @@ public final class ReplicationApi {
                     AddTarget.class,
                     JobApi.Job.class,
                     "Register or replace a bucket's target. The caller can then read all of the bucket there.");
-    public static final Endpoint<TargetName, None> REMOVE =
+    public static final Endpoint<TargetName, JobApi.Job> REMOVE =
             Endpoint.post(
                     "removeReplicationTarget",
                     "/replication/remove",
                     "admin:SetReplicationTarget",
                     TargetName.class,
-                    None.class,
+                    JobApi.Job.class,
                     "Remove a bucket's target and rules. The replicas stay.");
     public static final Endpoint<Resync, JobApi.Job> RESYNC =
             Endpoint.post(

@@ -3,7 +3,6 @@ package io.cyxcloud.admin.replication;
 import io.cyxcloud.admin.api.AdminCluster;
 import io.cyxcloud.admin.api.AdminException;
 import io.cyxcloud.admin.api.Caller;
-import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.api.Route;
 import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
@@ -167,15 +166,15 @@ public final class ReplicationRoutes {
         return Bytes.copyOf(xml.close().finish().getBytes(StandardCharsets.UTF_8));
     }
 
-    private None remove(Caller caller, String name) throws IOException, InterruptedException {
+    private JobApi.Job remove(Caller caller, String name) throws IOException, InterruptedException {
         BucketRow bucket = BucketRoutes.require(cluster.metadata(), name);
         JobRow job =
                 cluster.metadata()
                         .job(JobKind.REPLICATION.id(name))
                         .orElseThrow(() -> noTarget(name));
         BucketRoutes.configure(cluster.metadata(), caller, bucket, BucketSetting.REPLICATION, null);
-        new JobStore(cluster.metadata()).remove(job.id());
-        return None.VALUE;
+        return JobRoutes.remove(cluster.metadata(), cluster.jobSignal(), job.id())
+                .orElseThrow(() -> noTarget(name));
     }
 
     private JobApi.Job resync(ReplicationApi.Resync request)

@@ -15,7 +15,6 @@ import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Clone;
-import io.cyxcloud.jobs.engine.JobStore;
 import io.cyxcloud.jobs.migration.Migration;
 import io.cyxcloud.jobs.snapshot.RestorePlan;
 import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
@@ -150,7 +149,11 @@ public final class SnapshotRoutes {
         SnapshotSchedule schedule = request.schedule();
         if (schedule == null) {
             BucketRow bucket = BucketRoutes.require(cluster.metadata(), request.bucket());
-            new JobStore(cluster.metadata()).remove(JobKind.SCHEDULE.id(bucket.name()));
+            var _ =
+                    JobRoutes.remove(
+                            cluster.metadata(),
+                            cluster.jobSignal(),
+                            JobKind.SCHEDULE.id(bucket.name()));
             return None.VALUE;
         }
         if (schedule.lockMinutes() > 0) {

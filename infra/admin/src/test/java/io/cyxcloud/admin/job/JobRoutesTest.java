@@ -10,9 +10,11 @@ import io.cyxcloud.admin.api.Caller;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobProgress;
 import io.cyxcloud.events.job.JobRow;
+import io.cyxcloud.events.job.JobSpec;
 import io.cyxcloud.events.job.JobState;
 import io.cyxcloud.jobs.engine.JobSignal;
 import io.cyxcloud.jobs.engine.JobStore;
+import io.cyxcloud.jobs.replication.ReplicationTarget;
 import io.cyxcloud.placement.api.row.BucketRow;
 import java.time.Duration;
 import java.util.List;
@@ -89,7 +91,7 @@ class JobRoutesTest {
         var _ = store.update(id, JobRoutesTest::leftAfterSevenKeys);
 
         assertThat(response.get().done()).isEqualTo(7);
-        assertThat(response.get().message()).isEmpty();
+        assertThat(response.get().warning()).isNull();
     }
 
     @Test
@@ -99,7 +101,67 @@ class JobRoutesTest {
                 new JobStore(accounts.metadata)
                         .update(id, job -> job.withLease(job.lease().next("hung")));
 
-        assertThat(routes(Caller.operator()).cancel(id).message()).contains("can still arrive");
+        assertThat(routes(Caller.operator()).cancel(id).warning()).contains("can still arrive");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPauseOrRemovalOfAReplicationWarnsOfTheWorkerOfAShare(boolean removes) throws Exception {
+        var store = new JobStore(accounts.metadata);
+        String id = replicationWithBusyShare(store);
+
+        JobApi.Job response =
+                removes
+                        ? JobRoutes.remove(accounts.metadata, signal, id).orElseThrow()
+                        : routes(Caller.operator()).update(new JobApi.JobUpdate(id, true, null));
+
+        assertThat(response.warning()).contains("can still arrive");
+        assertThat(accounts.metadata.job(id).isEmpty()).isEqualTo(removes);
+    }
+
+    @Test
+    void aRemovalReturnsWithoutAWarningOnceTheSharesHaveEnded() throws Exception {
+        var store = new JobStore(accounts.metadata);
+        String id = replicationWithBusyShare(store);
+        var response = new FutureTask<>(() -> JobRoutes.remove(accounts.metadata, signal, id));
+        Thread.startVirtualThread(response);
+
+        assertThat(signal.await(Duration.ofMinutes(1))).isTrue();
+        assertThat(accounts.metadata.job(id)).map(JobRow::state).contains(JobState.PAUSED);
+        store.remove(id + "/0");
+
+        assertThat(response.get().orElseThrow().warning()).isNull();
+        assertThat(accounts.metadata.job(id)).isEmpty();
+    }
+
+    private String replicationWithBusyShare(JobStore store) {
+        BucketRow bucket = accounts.create("own", Accounts.ROOT);
+        var target = new ReplicationTarget("other", "copy", false);
+        String id =
+                store.start(
+                                JobRoutes.create(
+                                        Caller.operator(),
+                                        JobKind.REPLICATION,
+                                        bucket,
+                                        "",
+                                        target,
+                                        false))
+                        .id();
+        var share =
+                JobRow.of(
+                        new JobSpec(
+                                id + "/0",
+                                JobKind.REPLICATION,
+                                bucket.name(),
+                                bucket.bucket(),
+                                "",
+                                "",
+                                "",
+                                0,
+                                "{}",
+                                false));
+        var _ = store.start(share.withLease(share.lease().next("worker")));
+        return id;
     }
 
     private static JobRow leftAfterSevenKeys(JobRow job) {

@@ -77,8 +77,8 @@ public final class ReplicationCommand {
             @Parameters(index = "0", paramLabel = "BUCKET", description = "Bucket name.")
                     String bucket)
             throws IOException, InterruptedException {
-        var _ = call(admin, ReplicationApi.REMOVE, new ReplicationApi.TargetName(bucket));
-        Terminal.print(spec, bucket + " is no longer replicated");
+        JobApi.Job job = call(admin, ReplicationApi.REMOVE, new ReplicationApi.TargetName(bucket));
+        Terminal.print(spec, bucket + " is no longer replicated" + AdminJobs.warning(job));
     }
 
     @Command(

@@ -105,12 +105,18 @@ public final class AdminJobs {
                                                 ? new ByteSize(job.rate())
                                                 : job.rate());
         return Terminal.escape(
-                "%s: %s; %s%s"
+                "%s: %s; %s%s%s"
                         .formatted(
                                 job.id(),
                                 state,
                                 job.message().isEmpty() ? job.description() : job.message(),
-                                rate));
+                                rate,
+                                warning(job)));
+    }
+
+    /** Returns a job's warning as the end of a sentence, or an empty text. */
+    public static String warning(JobApi.Job job) {
+        return job.warning() == null ? "" : "; " + Terminal.escape(job.warning());
     }
 
     private static boolean isStored(JobApi.Job job) {

@@ -1,6 +1,6 @@
 // Registers replication targets, and shows their recovery points.
 import {bytes, el, plural, post, refresh, time} from '../page.js';
-import {confirm, dialog, field, input} from '../ui.js';
+import {confirm, dialog, field, input, showWarning} from '../ui.js';
 
 function recoveryPoint(one) {
   if (!one.recoveryPointMs) return 'none yet';
@@ -48,7 +48,7 @@ export const REPLICATION = {
           title: `Stop replicating ${bucket}?`,
           text: 'Its target and its rules are removed. The replicas stay.',
           action: 'Remove',
-          submit: () => post('replication/remove', {bucket}).then(refresh),
+          submit: () => post('replication/remove', {bucket}).then(showWarning).then(refresh),
         }),
       ),
   ],

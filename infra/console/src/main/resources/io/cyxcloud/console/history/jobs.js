@@ -3,7 +3,7 @@ import {MIB, MIGRATION, migrate, rateField} from '../buckets/migrations.js';
 import {addTarget, REPLICATION} from '../buckets/replication.js';
 import {bytes, can, el, get, href, number, post, refresh, time} from '../page.js';
 import {permissions} from '../permissions.js';
-import {actions, button, confirm, dialog, empty, field, heading, input, live, table} from '../ui.js';
+import {actions, button, confirm, dialog, empty, field, heading, input, live, showWarning, table} from '../ui.js';
 import {steps} from './tables.js';
 
 const REPLICATED = ['', 'Tagging', 'Annotation'].flatMap(part => ['s3:GetObject' + part, 's3:GetObjectVersion' + part]);
@@ -42,7 +42,7 @@ const progress = job =>
   KINDS[job.kind]?.progress?.(job) ??
   (job.message || `${number(job.done)}${job.total ? ' of ' + number(job.total) : ''} done`);
 
-const update = ({id}, change) => post('jobs/update', {id, ...change}).then(refresh);
+const update = ({id}, change) => post('jobs/update', {id, ...change}).then(showWarning).then(refresh);
 
 const limit = (job, inBytes) =>
   dialog({
@@ -59,7 +59,7 @@ const stop = ({id, description, kind}) =>
     title: 'Stop this job?',
     text: `${description}. ${kind === 'MIGRATION' ? 'Only the copied objects stay.' : 'Its changes so far stay.'}`,
     action: 'Stop',
-    submit: () => post('jobs/cancel', {id}).then(refresh),
+    submit: () => post('jobs/cancel', {id}).then(showWarning).then(refresh),
   });
 
 function controls(job, may) {

@@ -111,6 +111,17 @@ public record JobStore(Metadata metadata) {
         }
     }
 
+    /** Returns whether a job or one of its shares has a worker that has yet to leave it. */
+    public boolean hasWorker(JobRow job) {
+        return Stream.concat(Stream.of(job), shares(job))
+                .anyMatch(one -> !one.lease().owner().isEmpty());
+    }
+
+    /** Returns the jobs among which a continuous job has divided its work. */
+    public Stream<JobRow> shares(JobRow job) {
+        return job.spec().kind().isContinuous() ? list(job.id() + "/") : Stream.empty();
+    }
+
     /** Removes a job, if it exists. */
     public void remove(String id) {
         var _ = compute(id, _ -> Optional.empty());

@@ -66,8 +66,10 @@ final class KeysInFlight implements AutoCloseable {
         return startsNs.isEmpty();
     }
 
+    /** Interrupts the steps, and waits for them and so for the writes that they have sent. */
     @Override
     public void close() {
         threads.shutdownNow();
+        threads.close();
     }
 }

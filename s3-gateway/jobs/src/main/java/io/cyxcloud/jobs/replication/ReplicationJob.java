@@ -112,7 +112,7 @@ public final class ReplicationJob implements JobWork {
     }
 
     private static boolean hasShares(Metadata metadata, JobRow job) {
-        return new JobStore(metadata).list(job.id() + "/").findAny().isPresent();
+        return new JobStore(metadata).shares(job).findAny().isPresent();
     }
 
     /** An outage must not end the run, because that would interrupt the shares' copies. */
