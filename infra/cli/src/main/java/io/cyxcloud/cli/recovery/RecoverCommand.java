@@ -39,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -225,7 +226,8 @@ public final class RecoverCommand implements Callable<Integer> {
                         ? DiskBackup.ofDisks(config, directories, dryRun, this::progress)
                         : DiskBackup.ofRunning(config, endpoints())) {
             String next = "delete the data directory of each repair role, and start all roles.";
-            restore(config, backup, List.of(), brokers).ifPresent(result -> announce(result, next));
+            restore(config, backup, List.of(), Set.of(), brokers)
+                    .ifPresent(result -> announce(result, next));
         }
     }
 
@@ -233,7 +235,12 @@ public final class RecoverCommand implements Callable<Integer> {
     private void recoverServer() throws IOException, InterruptedException {
         List<Disk> disks = directories.stream().flatMap(path -> Disk.in(path).stream()).toList();
         if (disks.size() < directories.size()) {
-            throw new OperatorException("list only disks of servers that have an intact disk.json");
+            throw new OperatorException(
+                    "no intact disk.json in %s. Mount each disk that is missing, and omit new or damaged ones"
+                            .formatted(
+                                    directories.stream()
+                                            .filter(path -> Disk.in(path).isEmpty())
+                                            .toList()));
         }
         var copies = new RosterCopies(ServerEnvironment.clusterSecret(System.getenv()));
         MachineIdentity first = disks.getFirst().label().machine();
@@ -280,7 +287,9 @@ public final class RecoverCommand implements Callable<Integer> {
                                         members.stream().map(Disk::keyFile).toList());
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
-                var _ = restoreServer(config, disks, members, locked.storedRoster(), List::of);
+                Roster roster = locked.storedRoster();
+                Set<DiskId> gone = recovery.gone(roster, copies);
+                var _ = restoreServer(config, disks, members, roster, gone, List::of);
             }
             return;
         }
@@ -297,7 +306,8 @@ public final class RecoverCommand implements Callable<Integer> {
                         machine.startEmptyLog(recovery);
                         return ForeignReplicas.directories(members, machine.roster());
                     };
-            var result = restoreServer(config, disks, members, machine.roster(), brokers);
+            Set<DiskId> gone = recovery.gone(machine.roster(), copies);
+            var result = restoreServer(config, disks, members, machine.roster(), gone, brokers);
             if (result.isPresent()) {
                 machine.finishRecovery();
                 announce(result.get(), "start 'cyxcloud server' on every machine.");
@@ -306,7 +316,12 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private Optional<LogRecovery.Report> restoreServer(
-            CyxConfig config, List<Disk> disks, List<Disk> members, Roster roster, Brokers brokers)
+            CyxConfig config,
+            List<Disk> disks,
+            List<Disk> members,
+            Roster roster,
+            Set<DiskId> gone,
+            Brokers brokers)
             throws IOException, InterruptedException {
         List<Path> replicas =
                 isDamaged
@@ -316,13 +331,17 @@ public final class RecoverCommand implements Callable<Integer> {
             LogRecovery.replayJournals(replicas);
         }
         try (DiskBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
-            return restore(config, backup, replicas, brokers);
+            return restore(config, backup, replicas, gone, brokers);
         }
     }
 
     /** Returns empty after a dry run. */
     private Optional<LogRecovery.Report> restore(
-            CyxConfig config, DiskBackup onDisks, List<Path> replicas, Brokers brokers)
+            CyxConfig config,
+            DiskBackup onDisks,
+            List<Path> replicas,
+            Set<DiskId> gone,
+            Brokers brokers)
             throws IOException, InterruptedException {
         LogRecovery recovery =
                 new LogRecovery(
@@ -332,10 +351,10 @@ public final class RecoverCommand implements Callable<Integer> {
                         wantedLog(),
                         acceptsLoss,
                         this::progress);
-        if (!dryRun) {
-            recovery.requireCertain();
-        }
         LogRecovery.Report plan = recovery.preview();
+        if (!dryRun) {
+            recovery.requireCertain(gone);
+        }
         if (plan.recoveryPointMs() == 0 && !isDamaged) {
             throw new OperatorException(
                     "these disks have no backup, only replicas of an earlier log. List all disks,"

@@ -2,11 +2,27 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.MemoryDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.LoggedHeader;
+import io.cyxcloud.events.log.LoggedRecord;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.Bytes;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskEndpoint;
+import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
+import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.DiskLocation;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.runtime.config.ConfigLoader;
 import io.cyxcloud.server.machine.Machine;
@@ -21,10 +37,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code recover --dry-run} on the disk of a server that has never started its roles. */
+/** Runs {@code recover} up to its confirmation, on disks whose roles have never started. */
 class RecoveryPlanTest {
     private static final String NOT_COMPARED = "the backup on the disks was not read";
 
@@ -77,11 +94,94 @@ class RecoveryPlanTest {
                                 "--dry-run"))
                 .contains(NOT_COMPARED);
 
+        Path unmounted = directory.resolve("run");
+        assertThat(Commands.output(1, "recover", disk.root().toString(), unmounted.toString()))
+                .contains("no intact disk.json in [" + unmounted);
         assertThat(refusal(export, disk)).contains("may have a later backup");
         assertThat(refusal(export, disk, "--accept-loss"))
                 .contains("000001-clone may be that of a clone");
 
         assertThat(describe(directory)).containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void unreadDisksAreNamedAndRefusedIfTheyAreAWriteQuorum(@TempDir Path directory)
+            throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        SampleExport steps = new SampleExport(files.under("logs/000000-original/steps/"));
+        var _ = steps.add(1, true, List.of(clusterMap()));
+        writeDisk(directory, "disk-3", files);
+        var _ = steps.add(2, true, List.of());
+        writeDisk(directory, "disk-2", files);
+        Path stale = directory.resolve("disk-3");
+        Path current = directory.resolve("disk-2");
+        Path unmounted = Files.createDirectory(directory.resolve("disk-1"));
+        String quorum = "2 disks were not read (disk-1, disk-2), so there may be a later backup";
+
+        assertThat(unconfirmed(directory, unmounted, stale))
+                .contains(unmounted + " has no shard directory", quorum, "--accept-loss")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, stale, "--accept-loss"))
+                .contains("Plan: ", "1 step ", "caution: " + quorum);
+        assertThat(unconfirmed(directory, current, stale))
+                .contains("Plan: ", "2 steps ", "1 disk was not read (disk-1), too few");
+
+        writeDisk(directory, "disk-1", files);
+        assertThat(unconfirmed(directory, directory))
+                .contains("Plan: ", "2 steps ")
+                .doesNotContain("not read", "skipped");
+    }
+
+    /** Stores the files on one of three disks, whose scheme is RS(1,2). */
+    private static void writeDisk(Path directory, String id, BackupStore files) throws IOException {
+        KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
+        var copies = StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(1, 2));
+        MemoryDisks shards = new MemoryDisks();
+        for (String name : files.list("")) {
+            var _ = shards.write(keys, name, copies, files.find(name).orElseThrow());
+        }
+        Path disk = directory.resolve(id);
+        try (ShardEngine engine = ShardEngine.open(disk, EngineConfig.ofCapacity(1L << 30))) {
+            shards.moveTo(engine);
+        }
+        Files.writeString(disk.resolve("disk-id"), id + "\n");
+    }
+
+    private static LoggedRecord clusterMap() {
+        List<DiskInfo> disks =
+                Stream.of("disk-1", "disk-2", "disk-3")
+                        .map(id ->
+                                new DiskInfo(
+                                        new DiskId(id),
+                                        new DiskLocation("dc", "rack"),
+                                        new DiskEndpoint(id, 1),
+                                        1L << 30,
+                                        DiskHealth.HEALTHY))
+                        .toList();
+        byte[] value = AvroCodec.forEvents(ClusterMap.class).encode(new ClusterMap(1, disks));
+        Header marker =
+                RecordMarker.of(Topics.CLUSTER_MAP.name(), value).lastHeader(RecordMarker.HEADER);
+        return new LoggedRecord(
+                Topics.CLUSTER_MAP.baseName(),
+                0,
+                0,
+                1,
+                Bytes.copyOf(new byte[1]),
+                Bytes.copyOf(value),
+                List.of(new LoggedHeader(marker.key(), Bytes.copyOf(marker.value()))));
+    }
+
+    /** Without a terminal, the command fails after its plan, unless it has refused before. */
+    private static String unconfirmed(Path directory, Object... arguments) {
+        Stream<String> command =
+                Stream.of(
+                        "recover",
+                        "--key-file=" + directory.resolve("master.key"),
+                        "--bootstrap=127.0.0.1:1");
+        return Commands.output(
+                1,
+                Stream.concat(command, Stream.of(arguments).map(Object::toString))
+                        .toArray(String[]::new));
     }
 
     private static String refusal(Path export, Disk disk, String... options) {

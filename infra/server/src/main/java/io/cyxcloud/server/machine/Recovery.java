@@ -1,6 +1,7 @@
 package io.cyxcloud.server.machine;
 
 import io.cyxcloud.events.file.DurableFiles;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskName;
 import io.cyxcloud.machine.core.DiskState;
@@ -14,6 +15,8 @@ import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether {@code recover} may replace the log of a cluster of servers. A replica that is
@@ -85,6 +88,16 @@ public final class Recovery {
                 .filter(disk -> disk.entryIn(roster).isPresent())
                 .filter(disk -> !disk.hasLeft(roster) && !isGone(roster, disk.name()))
                 .toList();
+    }
+
+    /** Returns the disks that are removed for good, including those that are declared lost. */
+    public Set<DiskId> gone(Roster own, RosterCopies copies) {
+        Roster roster = declare(own, copies);
+        return roster.machines().stream()
+                .flatMap(machine -> machine.disks().stream().map(machine::nameOf))
+                .filter(name -> isGone(roster, name))
+                .map(name -> new DiskId(name.toString()))
+                .collect(Collectors.toSet());
     }
 
     /** Keeps a server from taking an empty or partial log for the cluster's. */

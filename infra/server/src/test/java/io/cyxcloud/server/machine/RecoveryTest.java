@@ -3,6 +3,7 @@ package io.cyxcloud.server.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.machine.core.DiskEntry;
 import io.cyxcloud.machine.core.DiskState;
 import io.cyxcloud.machine.core.MachineEntry;
@@ -70,6 +71,8 @@ class RecoveryTest {
                                     .declare(two, files.disks().rosters())
                                     .removedNames())
                     .containsExactly("m2", "m2-d1");
+            assertThat(recovery(files, List.of("m1-d1", "m2")).gone(two, files.disks().rosters()))
+                    .containsExactlyInAnyOrder(new DiskId("m1-d1"), new DiskId("m2-d1"));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.restore;
 
 import io.cyxcloud.backup.files.DiskBackup;
+import io.cyxcloud.backup.files.DiskFiles.Unread;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
@@ -8,6 +9,11 @@ import io.cyxcloud.backup.restore.LogRestore;
 import io.cyxcloud.backup.restore.NeededRules;
 import io.cyxcloud.backup.restore.RestorePlan;
 import io.cyxcloud.backup.restore.RestorePlanner;
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.kafka.broker.JournalFile;
 import io.cyxcloud.machine.disk.Disk;
@@ -20,8 +26,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +91,7 @@ public final class LogRecovery {
     private final List<String> cautions = new ArrayList<>();
     private final boolean acceptsLoss;
     private final boolean isLogNamed;
+    private Unread unread = Unread.NONE;
 
     /**
      * Verifies the files, and plans the recovery. Needs no broker.
@@ -149,12 +160,18 @@ public final class LogRecovery {
 
     /**
      * Rejects a plan that rests on a guess, because the recovered cluster deletes the disks' backup
-     * and the shards that the restored log does not know.
+     * and the shards that the restored log does not know. Call it after {@link #preview}.
      *
-     * @throws OperatorException if the export may be outdated, or may be that of a clone
+     * @param gone the disks that the operator has removed for good, with whatever they hold
+     * @throws OperatorException if the backup or export may be outdated, or may be that of a clone
      */
-    public void requireCertain() throws IOException {
-        Optional<BackupStore> onDisks = onDisks();
+    public void requireCertain(Set<DiskId> gone) throws IOException {
+        if (unread.mayHideFiles() && !gone.containsAll(unread.disks()) && !acceptsLoss) {
+            throw new OperatorException(
+                    describeUnread()
+                            + ". Nothing was changed. Mount or start the missing disks and list them too, or give up their backup with --accept-loss");
+        }
+        Optional<DiskBackup> onDisks = onDisks();
         if (onDisks.isEmpty() && !acceptsLoss) {
             throw new OperatorException(
                     "the disks may have a later backup than this export. List them too, or give up their backup with --accept-loss");
@@ -172,12 +189,28 @@ public final class LogRecovery {
         }
     }
 
-    /** Reads all records, and returns what {@link #run} would restore. */
+    /** Reads all records, and returns what {@link #run} would restore. Call it once. */
     public Report preview() throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
         NeededRules rules = NeededRules.of(plan);
-        tail.read(rules);
+        RecordDecoder<ClusterMap> decoder = RecordDecoder.strict(Topics.CLUSTER_MAP);
+        AtomicReference<ClusterMap> lastMap = new AtomicReference<>(ClusterMap.EMPTY);
+        tail.read(
+                rules.andThen(record -> {
+                    if (record.topic().equals(Topics.CLUSTER_MAP.baseName())
+                            && decoder.classify(record.toConsumerRecord())
+                                    instanceof Decoded.Valid<ClusterMap> map) {
+                        lastMap.set(map.value());
+                    }
+                }));
         ClusterRules.require("the backup", rules.range());
+        Optional<DiskBackup> onDisks = onDisks();
+        if (onDisks.isPresent()) {
+            unread = onDisks.get().unread(Objects.requireNonNull(lastMap.get()));
+        }
+        if (!unread.disks().isEmpty()) {
+            cautions.add(describeUnread());
+        }
         return report(tail);
     }
 
@@ -228,8 +261,23 @@ public final class LogRecovery {
         }
     }
 
-    private Optional<BackupStore> onDisks() {
-        return backups.stream().filter(DiskBackup.class::isInstance).findFirst();
+    private String describeUnread() {
+        return "%s not read (%s), %s"
+                .formatted(
+                        Plural.of(unread.disks().size(), "disk was", "disks were"),
+                        unread.disks().stream()
+                                .map(DiskId::value)
+                                .collect(Collectors.joining(", ")),
+                        unread.mayHideFiles()
+                                ? "so there may be a later backup"
+                                : "too few to hide a later backup");
+    }
+
+    private Optional<DiskBackup> onDisks() {
+        return backups.stream()
+                .filter(DiskBackup.class::isInstance)
+                .map(DiskBackup.class::cast)
+                .findFirst();
     }
 
     private List<LogId> logsOfOtherBrokers() throws IOException {

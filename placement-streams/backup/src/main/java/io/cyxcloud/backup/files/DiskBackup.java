@@ -109,6 +109,11 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
         return files().unreadableCount("logs/");
     }
 
+    /** Returns the disks of a map that are not read, and whether they may hide part of a log. */
+    public DiskFiles.Unread unread(ClusterMap map) throws IOException {
+        return files().unread(map, "logs/");
+    }
+
     @Override
     public Optional<byte[]> find(String name) throws IOException {
         return files().find(name);

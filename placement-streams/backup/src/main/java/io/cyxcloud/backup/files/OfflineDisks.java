@@ -26,6 +26,7 @@ import io.cyxcloud.shardstore.engine.ShardEngine;
 import io.cyxcloud.shardstore.engine.api.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.engine.log.StorageDirectoryException;
+import io.cyxcloud.shardstore.node.NodeIdentity;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
@@ -43,8 +44,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -72,6 +75,10 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                     Long.MAX_VALUE, new DiskMaintenanceConfig(100, 1, NEVER, 1, NEVER, NEVER));
 
     private final SortedMap<DiskId, ShardEngine> disks = new TreeMap<>();
+
+    /** The keys are not the cluster's ids, because one disk can have several directories. */
+    private final Map<DiskId, DiskId> owners = new HashMap<>();
+
     private final Scratch scratch = new Scratch();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
@@ -106,7 +113,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /**
-     * Finds the disk directories at any depth. Unreadable directories are reported.
+     * Finds the disk directories at any depth. Reports unreadable directories, and each given one
+     * that holds no disk.
      *
      * @throws OperatorException if there is none, or one has an unknown format
      */
@@ -114,7 +122,13 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path directory : directories) {
-            found.addAll(search(directory, progress));
+            List<Path> disks = search(directory, progress);
+            if (disks.isEmpty()) {
+                progress.accept(
+                        "skipped: %s has no shard directory. If it should, check that its disk is mounted"
+                                .formatted(directory));
+            }
+            found.addAll(disks);
         }
         if (found.isEmpty()) {
             throw new OperatorException("no shard directory found in " + directories);
@@ -168,6 +182,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                             ? ShardEngine.openReadOnly(
                                     directory, NO_MAINTENANCE, scratch.directory())
                             : ShardEngine.open(directory, NO_MAINTENANCE));
+            NodeIdentity.owner(directory).ifPresent(owner -> owners.put(id, owner));
         } catch (StorageDirectoryException | IOException e) {
             progress.accept("skipped: " + e.getMessage());
         }
@@ -225,6 +240,11 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             @Override
             public List<DiskInfo> disks() {
                 return disks.keySet().stream().map(OfflineDisks::asDisk).toList();
+            }
+
+            @Override
+            public Optional<DiskId> memberId(DiskInfo disk) {
+                return Optional.ofNullable(owners.get(disk.id()));
             }
 
             @Override

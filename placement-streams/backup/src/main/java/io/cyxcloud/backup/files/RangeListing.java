@@ -114,8 +114,12 @@ final class RangeListing {
         return unreachable.size();
     }
 
+    boolean hasResponded(DiskInfo disk) {
+        return !unreachable.containsKey(disk.id());
+    }
+
     /** Returns the lowest write quorum of a file that is written to these disks now. */
-    private static int writeQuorum(List<DiskInfo> disks) {
+    static int writeQuorum(List<DiskInfo> disks) {
         ClusterMap map =
                 new ClusterMap(
                         0, disks.stream().sorted(Comparator.comparing(DiskInfo::id)).toList());

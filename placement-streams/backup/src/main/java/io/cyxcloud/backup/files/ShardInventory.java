@@ -2,12 +2,14 @@ package io.cyxcloud.backup.files;
 
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -18,6 +20,11 @@ interface ShardInventory {
 
     /** Returns the disks that may hold shards, whether or not they respond. */
     List<DiskInfo> disks();
+
+    /** Returns the id that one of these disks has in the cluster map; empty if it is unknown. */
+    default Optional<DiskId> memberId(DiskInfo disk) {
+        return Optional.of(disk.id());
+    }
 
     /** Lists the first page of a disk's shards in a range. */
     CompletableFuture<ShardPage> list(DiskInfo disk, ShardRange range);

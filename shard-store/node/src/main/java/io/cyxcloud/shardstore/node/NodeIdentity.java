@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -65,6 +66,17 @@ public final class NodeIdentity {
                         .matches(Pattern.quote(id.value()) + "\n[0-9a-f-]{36}\n")) {
             DurableFiles.replace(directory.resolve(DamageCheck.MARKER), "");
             var _ = write(file, id);
+        }
+    }
+
+    /** Returns the node that has claimed a directory; empty if that cannot be read. */
+    public static Optional<DiskId> owner(Path directory) {
+        try {
+            return Files.readAllLines(directory.resolve(FILE_NAME)).stream()
+                    .findFirst()
+                    .map(line -> new DiskId(line.strip()));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 
