@@ -63,5 +63,6 @@ class HungMountIT {
     private static void awaitStatus(TestServer server, String text) {
         await().atMost(TestServer.WAIT_MAX)
                 .untilAsserted(() -> assertThat(server.run("status").output()).contains(text));
+        TestServer.report("status: " + text);
     }
 }
