@@ -28,10 +28,6 @@ public record JobProgress(
         return new JobProgress(cursor, 0, "", "", 0, List.of());
     }
 
-    public JobProgress withProblem(String text) {
-        return new JobProgress(cursor, count, summary, text, firstLine, lines);
-    }
-
     /** Discards the lines before an index. */
     public JobProgress fromLine(long index) {
         int dropped = Math.clamp(index - firstLine, 0, lines.size());
