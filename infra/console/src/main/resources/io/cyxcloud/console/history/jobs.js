@@ -42,7 +42,10 @@ const progress = job =>
   KINDS[job.kind]?.progress?.(job) ??
   (job.message || `${number(job.done)}${job.total ? ' of ' + number(job.total) : ''} done`);
 
-const update = ({id}, change) => post('jobs/update', {id, ...change}).then(showWarning).then(refresh);
+const update = ({id}, change) =>
+  post('jobs/update', {id, ...change})
+    .then(showWarning)
+    .then(refresh);
 
 const limit = (job, inBytes) =>
   dialog({
