@@ -3,6 +3,7 @@ package io.cyxcloud.admin.snapshot;
 import io.cyxcloud.admin.api.Endpoint;
 import io.cyxcloud.admin.api.None;
 import io.cyxcloud.admin.history.Points;
+import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class SnapshotApi {
     public record ScheduleRequest(String bucket, @Nullable SnapshotSchedule schedule)
             implements ForBucket {}
 
+    /** The warning is that of the removed schedule's job; see {@link JobApi.Job}. */
+    public record Scheduled(@Nullable String warning) {}
+
     /** Forks a snapshot, or the bucket as it is now. */
     public record ForkRequest(String bucket, @Nullable String snapshot, String fork)
             implements ForBucket {}
@@ -89,13 +93,13 @@ public final class SnapshotApi {
                             Snapshots.class,
                             "List a bucket's snapshots and forks, with its schedule.")
                     .with(Endpoint.Access.RESOURCE);
-    public static final Endpoint<ScheduleRequest, None> SCHEDULE =
+    public static final Endpoint<ScheduleRequest, Scheduled> SCHEDULE =
             Endpoint.post(
                             "scheduleSnapshots",
                             "/snapshots/schedule",
                             "admin:CreateSnapshot",
                             ScheduleRequest.class,
-                            None.class,
+                            Scheduled.class,
                             "Set or remove a bucket's schedule. Also needs admin:DeleteSnapshot, and admin:LockSnapshot for a lock.")
                     .with(Endpoint.Access.RESOURCE);
     public static final Endpoint<ForkRequest, Created> FORK =

@@ -10,6 +10,7 @@ import io.cyxcloud.admin.bucket.BucketRoutes;
 import io.cyxcloud.admin.bucket.S3Permissions;
 import io.cyxcloud.admin.history.HistoryRoutes;
 import io.cyxcloud.admin.history.Points;
+import io.cyxcloud.admin.job.JobApi;
 import io.cyxcloud.admin.job.JobRoutes;
 import io.cyxcloud.events.job.JobKind;
 import io.cyxcloud.events.job.JobRow;
@@ -142,19 +143,18 @@ public final class SnapshotRoutes {
                         .orElse(null));
     }
 
-    private None schedule(Caller caller, SnapshotApi.ScheduleRequest request)
+    private SnapshotApi.Scheduled schedule(Caller caller, SnapshotApi.ScheduleRequest request)
             throws IOException, InterruptedException {
         String arn = PolicyRequest.arn(request.bucket());
         caller.require(SnapshotApi.DELETE.action(), arn);
         SnapshotSchedule schedule = request.schedule();
         if (schedule == null) {
             BucketRow bucket = BucketRoutes.require(cluster.metadata(), request.bucket());
-            var _ =
-                    JobRoutes.remove(
-                            cluster.metadata(),
-                            cluster.jobSignal(),
-                            JobKind.SCHEDULE.id(bucket.name()));
-            return None.VALUE;
+            String id = JobKind.SCHEDULE.id(bucket.name());
+            return new SnapshotApi.Scheduled(
+                    JobRoutes.remove(cluster.metadata(), cluster.jobSignal(), id)
+                            .map(JobApi.Job::warning)
+                            .orElse(null));
         }
         if (schedule.lockMinutes() > 0) {
             caller.require(SnapshotApi.LOCK.action(), arn);
@@ -168,7 +168,7 @@ public final class SnapshotRoutes {
                         schedule,
                         false);
         var _ = JobRoutes.start(cluster, job);
-        return None.VALUE;
+        return new SnapshotApi.Scheduled(null);
     }
 
     private SnapshotApi.Created fork(Caller caller, SnapshotApi.ForkRequest request)

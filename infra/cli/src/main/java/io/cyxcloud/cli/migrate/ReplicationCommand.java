@@ -78,7 +78,8 @@ public final class ReplicationCommand {
                     String bucket)
             throws IOException, InterruptedException {
         JobApi.Job job = call(admin, ReplicationApi.REMOVE, new ReplicationApi.TargetName(bucket));
-        Terminal.print(spec, bucket + " is no longer replicated" + AdminJobs.warning(job));
+        Terminal.print(
+                spec, bucket + " is no longer replicated" + AdminJobs.warning(job.warning()));
     }
 
     @Command(

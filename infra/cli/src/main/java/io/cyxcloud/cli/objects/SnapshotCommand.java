@@ -3,6 +3,7 @@ package io.cyxcloud.cli.objects;
 import io.cyxcloud.admin.api.Documents;
 import io.cyxcloud.admin.snapshot.SnapshotApi;
 import io.cyxcloud.admin.status.StatusReport;
+import io.cyxcloud.cli.options.AdminJobs;
 import io.cyxcloud.cli.options.AdminOptions;
 import io.cyxcloud.cli.options.Terminal;
 import io.cyxcloud.jobs.snapshot.SnapshotSchedule;
@@ -205,8 +206,9 @@ public final class SnapshotCommand implements Callable<Integer> {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new OperatorException("invalid schedule: " + e.getMessage(), e);
         }
-        var _ = admin.call(SnapshotApi.SCHEDULE, new SnapshotApi.ScheduleRequest(bucket, schedule));
-        Terminal.print(spec, describe(schedule));
+        var result =
+                admin.call(SnapshotApi.SCHEDULE, new SnapshotApi.ScheduleRequest(bucket, schedule));
+        Terminal.print(spec, describe(schedule) + AdminJobs.warning(result.warning()));
     }
 
     private static long minutes(String text) {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Follows the jobs of the admin API. */
 public final class AdminJobs {
@@ -104,19 +105,14 @@ public final class AdminJobs {
                                         JobKind.valueOf(job.kind()).copiesBytes()
                                                 ? new ByteSize(job.rate())
                                                 : job.rate());
-        return Terminal.escape(
-                "%s: %s; %s%s%s"
-                        .formatted(
-                                job.id(),
-                                state,
-                                job.message().isEmpty() ? job.description() : job.message(),
-                                rate,
-                                warning(job)));
+        String detail = job.message().isEmpty() ? job.description() : job.message();
+        return Terminal.escape("%s: %s; %s%s".formatted(job.id(), state, detail, rate))
+                + warning(job.warning());
     }
 
-    /** Returns a job's warning as the end of a sentence, or an empty text. */
-    public static String warning(JobApi.Job job) {
-        return job.warning() == null ? "" : "; " + Terminal.escape(job.warning());
+    /** Returns a warning as the end of a sentence that is safe to print, or an empty text. */
+    public static String warning(@Nullable String warning) {
+        return warning == null ? "" : "; " + Terminal.escape(warning);
     }
 
     private static boolean isStored(JobApi.Job job) {

@@ -1,7 +1,21 @@
 // The snapshots and forks of a bucket.
 import {bytes, card, el, get, go, href, number, plural, post, refresh, time} from '../page.js';
 import {HISTORY, permissions, READ_PAST, RESTORE} from '../permissions.js';
-import {actions, button, confirm, dialog, empty, field, form, heading, input, lazy, styleSheet, table} from '../ui.js';
+import {
+  actions,
+  button,
+  confirm,
+  dialog,
+  empty,
+  field,
+  form,
+  heading,
+  input,
+  lazy,
+  showWarning,
+  styleSheet,
+  table,
+} from '../ui.js';
 import {differences, restore} from './history.js';
 
 const FORK = ['forkBucket', ...HISTORY];
@@ -154,7 +168,7 @@ const lock = snapshot =>
 const duration = minutes => (minutes % 60 ? plural(minutes, 'minute') : plural(minutes / 60, 'hour'));
 
 function scheduleCard(bucket, may, schedule) {
-  const save = next => post('snapshots/schedule', {bucket, schedule: next}).then(refresh);
+  const save = next => post('snapshots/schedule', {bucket, schedule: next}).then(showWarning).then(refresh);
   const hours = (name, minutes) =>
     input(name, {type: 'number', min: 0, step: 'any', required: true, value: minutes / 60});
   const edit = () =>
