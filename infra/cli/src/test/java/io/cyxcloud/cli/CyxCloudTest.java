@@ -153,10 +153,15 @@ class CyxCloudTest {
     @Test
     void recoverRejectsOptionsThatItWouldIgnore() {
         assertThat(run("recover", "--damaged")).isEqualTo(1);
+        assertThat(run("recover", "--from=export", "--lost=disk-1")).isEqualTo(1);
         assertThat(run("recover", "--log=000001-a")).isEqualTo(1);
         assertThat(run("recover", "--from=export", "--force")).isEqualTo(1);
         assertThat(err.toString())
-                .contains("only to servers", "--log needs", "only to a running cluster");
+                .contains(
+                        "only to servers",
+                        "--lost needs",
+                        "--log needs",
+                        "only to a running cluster");
     }
 
     @Test

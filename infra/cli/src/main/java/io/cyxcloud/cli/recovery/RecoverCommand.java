@@ -1,6 +1,7 @@
 package io.cyxcloud.cli.recovery;
 
 import io.cyxcloud.backup.files.DiskBackup;
+import io.cyxcloud.backup.files.OfflineDisks.Owners;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.reconcile.LostChanges;
@@ -31,16 +32,19 @@ import io.cyxcloud.server.machine.Recovery;
 import io.cyxcloud.server.machine.ServerEnvironment;
 import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.restore.LogRecovery;
+import io.cyxcloud.tools.restore.LogRecovery.Members;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -105,8 +109,8 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Remove this disk or machine of a server cluster for good, such as m1-d2 or m2."
-                            + " Needed for each disk with a log replica that is not listed.")
+                    "Give up this disk or a server's machine for good, such as m1-d2 or m2."
+                            + " Needed for each disk of the cluster that is not listed.")
     private List<String> lost = new ArrayList<>();
 
     @Option(
@@ -123,7 +127,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Option(
             names = "--accept-loss",
-            description = "Continue although a backup has changes that are not restored.")
+            description =
+                    "Continue although a backup has, or may have, changes that are not restored.")
     private boolean acceptsLoss;
 
     @Option(
@@ -163,9 +168,12 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         directories.forEach(Disk::requireReadable);
         boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
-        if ((!lost.isEmpty() || isDamaged) && !isOfServers) {
+        if (!lost.isEmpty() && directories.isEmpty() && nodes.isEmpty()) {
+            throw new OperatorException("--lost needs the other disks, or --disk");
+        }
+        if (isDamaged && !isOfServers) {
             throw new OperatorException(
-                    "--lost and --damaged apply only to servers: list all their disks, as in"
+                    "--damaged applies only to servers: list all their disks, as in"
                             + " 'cyxcloud recover --damaged /mnt/d1 /mnt/d2'");
         }
         boolean isRunning = directories.isEmpty() && nodes.isEmpty() && export == null;
@@ -223,24 +231,25 @@ public final class RecoverCommand implements Callable<Integer> {
                 };
         try (DiskBackup backup =
                 nodes.isEmpty()
-                        ? DiskBackup.ofDisks(config, directories, dryRun, this::progress)
+                        ? DiskBackup.ofDisks(
+                                config, directories, Owners.RECORDED, dryRun, this::progress)
                         : DiskBackup.ofRunning(config, endpoints())) {
             String next = "delete the data directory of each repair role, and start all roles.";
-            restore(config, backup, List.of(), Set.of(), brokers)
+            restore(config, backup, List.of(), new Members(Set.of(), lostDisks()), brokers)
                     .ifPresent(result -> announce(result, next));
         }
     }
 
     /** Restores into new replicas on the machine of the first disk. */
     private void recoverServer() throws IOException, InterruptedException {
-        List<Disk> disks = directories.stream().flatMap(path -> Disk.in(path).stream()).toList();
-        if (disks.size() < directories.size()) {
+        List<Disk> disks = new ArrayList<>();
+        List<Path> unlabelled = new ArrayList<>();
+        directories.forEach(
+                path -> Disk.in(path).ifPresentOrElse(disks::add, () -> unlabelled.add(path)));
+        if (!unlabelled.isEmpty()) {
             throw new OperatorException(
                     "no intact disk.json in %s. Mount each disk that is missing, and omit new or damaged ones"
-                            .formatted(
-                                    directories.stream()
-                                            .filter(path -> Disk.in(path).isEmpty())
-                                            .toList()));
+                            .formatted(unlabelled));
         }
         var copies = new RosterCopies(ServerEnvironment.clusterSecret(System.getenv()));
         MachineIdentity first = disks.getFirst().label().machine();
@@ -288,8 +297,8 @@ public final class RecoverCommand implements Callable<Integer> {
                 CyxConfig config =
                         settings.set("ingest.keyFile", keys.toString(), "recover").load();
                 Roster roster = locked.storedRoster();
-                Set<DiskId> gone = recovery.gone(roster, copies);
-                var _ = restoreServer(config, disks, members, roster, gone, List::of);
+                var holders = recovery.backupHolders(roster, copies);
+                var _ = restoreServer(config, disks, members, roster, holders, List::of);
             }
             return;
         }
@@ -306,8 +315,8 @@ public final class RecoverCommand implements Callable<Integer> {
                         machine.startEmptyLog(recovery);
                         return ForeignReplicas.directories(members, machine.roster());
                     };
-            Set<DiskId> gone = recovery.gone(machine.roster(), copies);
-            var result = restoreServer(config, disks, members, machine.roster(), gone, brokers);
+            var holders = recovery.backupHolders(machine.roster(), copies);
+            var result = restoreServer(config, disks, members, machine.roster(), holders, brokers);
             if (result.isPresent()) {
                 machine.finishRecovery();
                 announce(result.get(), "start 'cyxcloud server' on every machine.");
@@ -320,7 +329,7 @@ public final class RecoverCommand implements Callable<Integer> {
             List<Disk> disks,
             List<Disk> members,
             Roster roster,
-            Set<DiskId> gone,
+            Map<DiskId, Boolean> holders,
             Brokers brokers)
             throws IOException, InterruptedException {
         List<Path> replicas =
@@ -330,8 +339,11 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!dryRun) {
             LogRecovery.replayJournals(replicas);
         }
+        Set<DiskId> excused = new HashSet<>(holders.keySet());
+        excused.removeIf(holders::get);
         try (DiskBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
-            return restore(config, backup, replicas, gone, brokers);
+            return restore(
+                    config, backup, replicas, new Members(holders.keySet(), excused), brokers);
         }
     }
 
@@ -340,7 +352,7 @@ public final class RecoverCommand implements Callable<Integer> {
             CyxConfig config,
             DiskBackup onDisks,
             List<Path> replicas,
-            Set<DiskId> gone,
+            Members members,
             Brokers brokers)
             throws IOException, InterruptedException {
         LogRecovery recovery =
@@ -351,9 +363,9 @@ public final class RecoverCommand implements Callable<Integer> {
                         wantedLog(),
                         acceptsLoss,
                         this::progress);
-        LogRecovery.Report plan = recovery.preview();
+        LogRecovery.Report plan = recovery.preview(members);
         if (!dryRun) {
-            recovery.requireCertain(gone);
+            recovery.requireCertain();
         }
         if (plan.recoveryPointMs() == 0 && !isDamaged) {
             throw new OperatorException(
@@ -364,7 +376,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 (isDamaged ? "set the log's replicas aside, and " : "")
                         + (lost.isEmpty()
                                 ? ""
-                                : "remove " + String.join(", ", lost) + " for good, and ");
+                                : "give up " + String.join(", ", lost) + " for good, and ");
         if (!approve(effects + "build a new log with:\n" + plan)) {
             if (json) {
                 Terminal.print(spec, EventJson.render(plan));
@@ -424,6 +436,14 @@ public final class RecoverCommand implements Callable<Integer> {
         return keyFile == null
                 ? loader
                 : loader.set("ingest.keyFile", keyFile.toString(), "--key-file");
+    }
+
+    private Set<DiskId> lostDisks() {
+        try {
+            return lost.stream().map(DiskId::new).collect(Collectors.toSet());
+        } catch (IllegalArgumentException e) {
+            throw new OperatorException("--lost: " + e.getMessage(), e);
+        }
     }
 
     private Map<DiskId, DiskEndpoint> endpoints() {

@@ -53,6 +53,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -84,7 +85,17 @@ class DisasterIT {
                         .map(path -> Disk.in(path).orElseThrow())
                         .toList();
         assertSalvageOfTooFewDisksFails(disks.getFirst(), directory.resolve("nothing"));
+        Disk withoutReplica =
+                disks.stream().filter(disk -> Files.notExists(disk.log())).findAny().orElseThrow();
         loseLog(disks);
+        assertThat(
+                        recover(
+                                1,
+                                disks.stream()
+                                        .filter(Predicate.not(withoutReplica::equals))
+                                        .toList(),
+                                "--dry-run"))
+                .contains("may have a later backup", "'--lost " + withoutReplica.name() + "'");
         assertThatThrownBy(() -> start(scratch)).hasMessageContaining("cyxcloud recover");
         assertThat(recover(0, disks, "--dry-run")).contains("Plan: ", "of log 000001-");
         assertThat(recover(1, disks)).as("without a terminal").contains("--yes");

@@ -7,6 +7,7 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.LoggedHeader;
@@ -21,6 +22,7 @@ import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.DiskLocation;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.machine.disk.Disk;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code recover} up to its confirmation, on disks whose roles have never started. */
 class RecoveryPlanTest {
+    private static final String STEPS = "logs/000000-original/steps/";
     private static final String NOT_COMPARED = "the backup on the disks was not read";
 
     @Test
@@ -105,35 +108,68 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void unreadDisksAreNamedAndRefusedIfTheyAreAWriteQuorum(@TempDir Path directory)
-            throws Exception {
+    void anUnreadDiskIsRefusedUntilItIsGivenUp(@TempDir Path directory) throws Exception {
         BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
-        SampleExport steps = new SampleExport(files.under("logs/000000-original/steps/"));
+        SampleExport steps = new SampleExport(files.under(STEPS));
         var _ = steps.add(1, true, List.of(clusterMap()));
-        writeDisk(directory, "disk-3", files);
+        Path first = writeDisk(directory, "disk-1", files);
+        Path second = writeDisk(directory, "disk-2", files);
         var _ = steps.add(2, true, List.of());
-        writeDisk(directory, "disk-2", files);
-        Path stale = directory.resolve("disk-3");
-        Path current = directory.resolve("disk-2");
-        Path unmounted = Files.createDirectory(directory.resolve("disk-1"));
-        String quorum = "2 disks were not read (disk-1, disk-2), so there may be a later backup";
+        Path unmounted = Files.createDirectory(directory.resolve("disk-3"));
+        String doubt = "1 disk was not read completely, and may have a later backup: disk-3";
 
-        assertThat(unconfirmed(directory, unmounted, stale))
-                .contains(unmounted + " has no shard directory", quorum, "--accept-loss")
+        assertThat(unconfirmed(directory, first, second, unmounted))
+                .contains(unmounted + " has no shard directory", doubt, "'--lost disk-3'")
                 .doesNotContain("Plan: ");
-        assertThat(unconfirmed(directory, stale, "--accept-loss"))
-                .contains("Plan: ", "1 step ", "caution: " + quorum);
-        assertThat(unconfirmed(directory, current, stale))
-                .contains("Plan: ", "2 steps ", "1 disk was not read (disk-1), too few");
+        assertThat(unconfirmed(directory, first, second, "--lost=disk-3,disk-4"))
+                .contains("--lost disk-4: the backup names no such disk");
+        assertThat(unconfirmed(directory, first, second, "--lost=disk-3"))
+                .contains("Plan: give up disk-3 for good", "1 step ", "2 disks were read");
+        assertThat(unconfirmed(directory, first, second, "--accept-loss"))
+                .contains("Plan: ", "1 step ", "caution: " + doubt);
 
-        writeDisk(directory, "disk-1", files);
+        Path third = writeDisk(directory, "disk-3", files);
         assertThat(unconfirmed(directory, directory))
-                .contains("Plan: ", "2 steps ")
+                .contains("Plan: ", "2 steps ", "3 disks were read")
                 .doesNotContain("not read", "skipped");
+
+        Files.writeString(third.resolve("disk-id"), "disk-3\none-of-two\n2\n");
+        assertThat(unconfirmed(directory, directory)).contains(doubt).doesNotContain("Plan: ");
+    }
+
+    /** The other shards of the later steps are on disks that the first step does not name. */
+    @Test
+    void theRemainsOfLaterStepsShowThatDisksAreMissing(@TempDir Path directory) throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        var _ = new SampleExport(files.under(STEPS)).add(1, true, List.of(clusterMap()));
+        for (String id : List.of("disk-1", "disk-2", "disk-3")) {
+            var _ = writeDisk(directory, id, files);
+        }
+
+        writeOneShard(directory, "disk-1", 2);
+        assertThat(unconfirmed(directory, directory)).as("an unfinished write").contains("Plan: ");
+
+        writeOneShard(directory, "disk-2", 7);
+        assertThat(unconfirmed(directory, directory))
+                .contains("later steps have too few shards", "--accept-loss")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, directory, "--accept-loss")).contains("Plan: ");
+    }
+
+    @Test
+    void aBackupWithoutAClusterMapIsRefused(@TempDir Path directory) throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        var _ = new SampleExport(files.under(STEPS)).add(1, true, List.of());
+        Path disk = writeDisk(directory, "disk-1", files);
+
+        assertThat(unconfirmed(directory, disk))
+                .contains("names no disks")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, disk, "--accept-loss")).contains("Plan: ");
     }
 
     /** Stores the files on one of three disks, whose scheme is RS(1,2). */
-    private static void writeDisk(Path directory, String id, BackupStore files) throws IOException {
+    private static Path writeDisk(Path directory, String id, BackupStore files) throws IOException {
         KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
         var copies = StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(1, 2));
         MemoryDisks shards = new MemoryDisks();
@@ -141,10 +177,27 @@ class RecoveryPlanTest {
             var _ = shards.write(keys, name, copies, files.find(name).orElseThrow());
         }
         Path disk = directory.resolve(id);
+        store(shards, disk);
+        Files.writeString(disk.resolve("disk-id"), id + "\n");
+        return disk;
+    }
+
+    private static void writeOneShard(Path directory, String id, int step) throws IOException {
+        MemoryDisks shards = new MemoryDisks();
+        StreamId stream =
+                shards.write(
+                        FileKeyProvider.open(directory.resolve("master.key")),
+                        STEPS + StepManifest.manifestName(step),
+                        StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(2, 1)),
+                        new byte[100]);
+        shards.lose(stream, 2);
+        store(shards, directory.resolve(id));
+    }
+
+    private static void store(MemoryDisks shards, Path disk) throws IOException {
         try (ShardEngine engine = ShardEngine.open(disk, EngineConfig.ofCapacity(1L << 30))) {
             shards.moveTo(engine);
         }
-        Files.writeString(disk.resolve("disk-id"), id + "\n");
     }
 
     private static LoggedRecord clusterMap() {

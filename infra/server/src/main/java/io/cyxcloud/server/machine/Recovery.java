@@ -14,9 +14,9 @@ import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /**
  * Decides whether {@code recover} may replace the log of a cluster of servers. A replica that is
@@ -90,14 +90,26 @@ public final class Recovery {
                 .toList();
     }
 
-    /** Returns the disks that are removed for good, including those that are declared lost. */
-    public Set<DiskId> gone(Roster own, RosterCopies copies) {
+    /**
+     * Returns whether each disk can hold a part of the backup. One that is removed or declared lost
+     * cannot, nor can a listed one without shards. Omits replaced disks, of which it is not known.
+     */
+    public Map<DiskId, Boolean> backupHolders(Roster own, RosterCopies copies) {
         Roster roster = declare(own, copies);
-        return roster.machines().stream()
-                .flatMap(machine -> machine.disks().stream().map(machine::nameOf))
-                .filter(name -> isGone(roster, name))
-                .map(name -> new DiskId(name.toString()))
-                .collect(Collectors.toSet());
+        Map<DiskId, Boolean> holders = new HashMap<>();
+        for (MachineEntry machine : roster.machines()) {
+            for (DiskEntry disk : machine.disks()) {
+                DiskName name = machine.nameOf(disk);
+                boolean isGone = isGone(roster, name);
+                if (isGone || disk.state().isMember()) {
+                    holders.put(name.id(), !isGone && !disk.metadataOnly());
+                }
+            }
+        }
+        listed.stream()
+                .filter(disk -> Files.notExists(disk.shards()))
+                .forEach(disk -> holders.put(disk.name().id(), false));
+        return holders;
     }
 
     /** Keeps a server from taking an empty or partial log for the cluster's. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,8 +72,20 @@ class RecoveryTest {
                                     .declare(two, files.disks().rosters())
                                     .removedNames())
                     .containsExactly("m2", "m2-d1");
-            assertThat(recovery(files, List.of("m1-d1", "m2")).gone(two, files.disks().rosters()))
-                    .containsExactlyInAnyOrder(new DiskId("m1-d1"), new DiskId("m2-d1"));
+            Files.createDirectories(disks.get(1).shards());
+            assertThat(
+                            recovery(files, List.of("m1-d1", "m2"))
+                                    .backupHolders(two, files.disks().rosters()))
+                    .isEqualTo(
+                            Map.of(
+                                    new DiskId("m1-d1"),
+                                    false,
+                                    new DiskId("m1-d2"),
+                                    true,
+                                    new DiskId("m1-d3"),
+                                    false,
+                                    new DiskId("m2-d1"),
+                                    false));
         }
     }
 

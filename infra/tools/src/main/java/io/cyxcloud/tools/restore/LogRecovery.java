@@ -1,7 +1,7 @@
 package io.cyxcloud.tools.restore;
 
 import io.cyxcloud.backup.files.DiskBackup;
-import io.cyxcloud.backup.files.DiskFiles.Unread;
+import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
 import io.cyxcloud.backup.format.core.LogId;
@@ -13,6 +13,7 @@ import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.kafka.broker.JournalFile;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -84,6 +86,14 @@ public final class LogRecovery {
         }
     }
 
+    /**
+     * What is known about the cluster's disks apart from the backup.
+     *
+     * @param known those of the servers' roster; none with separate roles
+     * @param excused those that need not be read, because they are given up or hold no shards
+     */
+    public record Members(Set<DiskId> known, Set<DiskId> excused) {}
+
     private final LogRestore restore;
     private final List<BackupStore> backups;
     private final List<Path> replicas;
@@ -91,7 +101,6 @@ public final class LogRecovery {
     private final List<String> cautions = new ArrayList<>();
     private final boolean acceptsLoss;
     private final boolean isLogNamed;
-    private Unread unread = Unread.NONE;
 
     /**
      * Verifies the files, and plans the recovery. Needs no broker.
@@ -129,6 +138,9 @@ public final class LogRecovery {
         findCautions();
         List<String> reasons = laterBackups(progress);
         Optional.ofNullable(plan.loss()).ifPresent(reasons::add);
+        if (source instanceof DiskBackup onDisks && empty.isEmpty() && lacksLastSteps(onDisks)) {
+            reasons.add("later steps have too few shards, so disks are missing or damaged");
+        }
         if (!reasons.isEmpty()) {
             String loss =
                     "changes after %s are not restored: %s"
@@ -155,22 +167,22 @@ public final class LogRecovery {
     public static DiskBackup backupOn(
             CyxConfig config, List<Disk> disks, boolean isReadOnly, Consumer<String> progress) {
         List<Path> shards = disks.stream().map(Disk::shards).filter(Files::isDirectory).toList();
-        return DiskBackup.ofDisks(config, shards, isReadOnly, progress);
+        OfflineDisks.Owners labelled =
+                read ->
+                        disks.stream()
+                                .filter(disk -> read.contains(disk.shards()))
+                                .map(disk -> disk.name().id())
+                                .collect(Collectors.toSet());
+        return DiskBackup.ofDisks(config, shards, labelled, isReadOnly, progress);
     }
 
     /**
      * Rejects a plan that rests on a guess, because the recovered cluster deletes the disks' backup
-     * and the shards that the restored log does not know. Call it after {@link #preview}.
+     * and the shards that the restored log does not know.
      *
-     * @param gone the disks that the operator has removed for good, with whatever they hold
-     * @throws OperatorException if the backup or export may be outdated, or may be that of a clone
+     * @throws OperatorException if an export may be outdated, or may be that of a clone
      */
-    public void requireCertain(Set<DiskId> gone) throws IOException {
-        if (unread.mayHideFiles() && !gone.containsAll(unread.disks()) && !acceptsLoss) {
-            throw new OperatorException(
-                    describeUnread()
-                            + ". Nothing was changed. Mount or start the missing disks and list them too, or give up their backup with --accept-loss");
-        }
+    public void requireCertain() throws IOException {
         Optional<DiskBackup> onDisks = onDisks();
         if (onDisks.isEmpty() && !acceptsLoss) {
             throw new OperatorException(
@@ -189,8 +201,12 @@ public final class LogRecovery {
         }
     }
 
-    /** Reads all records, and returns what {@link #run} would restore. Call it once. */
-    public Report preview() throws IOException {
+    /**
+     * Reads all records, and returns what {@link #run} would restore. Call it once.
+     *
+     * @throws OperatorException if a disk was not read, and that loss is not accepted
+     */
+    public Report preview(Members members) throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
         NeededRules rules = NeededRules.of(plan);
         RecordDecoder<ClusterMap> decoder = RecordDecoder.strict(Topics.CLUSTER_MAP);
@@ -206,10 +222,8 @@ public final class LogRecovery {
         ClusterRules.require("the backup", rules.range());
         Optional<DiskBackup> onDisks = onDisks();
         if (onDisks.isPresent()) {
-            unread = onDisks.get().unread(Objects.requireNonNull(lastMap.get()));
-        }
-        if (!unread.disks().isEmpty()) {
-            cautions.add(describeUnread());
+            checkDisks(
+                    onDisks.get().readableDisks(), Objects.requireNonNull(lastMap.get()), members);
         }
         return report(tail);
     }
@@ -261,16 +275,54 @@ public final class LogRecovery {
         }
     }
 
-    private String describeUnread() {
-        return "%s not read (%s), %s"
-                .formatted(
-                        Plural.of(unread.disks().size(), "disk was", "disks were"),
-                        unread.disks().stream()
-                                .map(DiskId::value)
-                                .collect(Collectors.joining(", ")),
-                        unread.mayHideFiles()
-                                ? "so there may be a later backup"
-                                : "too few to hide a later backup");
+    private boolean lacksLastSteps(DiskBackup onDisks) throws IOException {
+        long covered = plan.checkpoint() == null ? 0 : plan.checkpoint().step();
+        return onDisks.lacksStepsAfter(
+                plan.backup().id(),
+                plan.backup().steps().numbers().stream().reduce(covered, Math::max));
+    }
+
+    /** Any one disk may hold all later steps, because the cluster may have shrunk since. */
+    private void checkDisks(Set<DiskId> read, ClusterMap map, Members members) {
+        Set<DiskId> unread = new TreeSet<>(members.known());
+        map.disks().stream()
+                .filter(disk -> disk.health() != DiskHealth.OFFLINE)
+                .forEach(disk -> unread.add(disk.id()));
+        if (unread.isEmpty()) {
+            acceptLoss(
+                    "the backup names no disks, so some may be missing",
+                    "Check that all are listed");
+            return;
+        }
+        for (DiskId disk : members.excused()) {
+            if (!members.known().contains(disk) && map.disk(disk).isEmpty()) {
+                throw new OperatorException("--lost " + disk + ": the backup names no such disk");
+            }
+        }
+        unread.removeAll(read);
+        unread.removeAll(members.excused());
+        if (!unread.isEmpty()) {
+            String names = unread.stream().map(DiskId::value).collect(Collectors.joining(","));
+            acceptLoss(
+                    "%s not read completely, and may have a later backup: %s"
+                            .formatted(Plural.of(unread.size(), "disk was", "disks were"), names),
+                    "Mount or start what is missing, and list it too. If it is gone for good, add '--lost %s'"
+                            .formatted(names));
+        }
+        if (members.known().isEmpty()) {
+            cautions.add(
+                    "%s read. Check that no other joined after the recovery point, because it may have a later backup"
+                            .formatted(Plural.of(read.size(), "disk was", "disks were")));
+        }
+    }
+
+    private void acceptLoss(String doubt, String advice) {
+        if (!acceptsLoss) {
+            throw new OperatorException(
+                    "%s. Nothing was changed. %s. Use --accept-loss to continue anyway"
+                            .formatted(doubt, advice));
+        }
+        cautions.add(doubt);
     }
 
     private Optional<DiskBackup> onDisks() {

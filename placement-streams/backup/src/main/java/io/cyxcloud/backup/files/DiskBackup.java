@@ -1,6 +1,8 @@
 package io.cyxcloud.backup.files;
 
 import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.core.LogId;
+import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskEndpoint;
 import io.cyxcloud.events.value.DiskHealth;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * blocking and thread-safe.
  */
 public final class DiskBackup implements BackupStore, AutoCloseable {
+    /** Each step has its own disks, so a few steps may have no shard on those that are read. */
+    private static final int PROBED_STEPS = 100;
+
     private interface Opener {
         DiskFiles open(CloseableStack resources) throws IOException;
     }
@@ -78,11 +84,14 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
     public static DiskBackup ofDisks(
             CyxConfig config,
             List<Path> directories,
+            OfflineDisks.Owners owners,
             boolean isReadOnly,
             Consumer<String> progress) {
         return new DiskBackup(resources ->
-                DiskFiles.ofDisks(
-                        resources.add(OfflineDisks.open(directories, isReadOnly, progress)),
+                new DiskFiles(
+                        resources
+                                .add(OfflineDisks.open(directories, isReadOnly, progress))
+                                .inventory(owners),
                         keys(config)));
     }
 
@@ -109,9 +118,25 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
         return files().unreadableCount("logs/");
     }
 
-    /** Returns the disks of a map that are not read, and whether they may hide part of a log. */
-    public DiskFiles.Unread unread(ClusterMap map) throws IOException {
-        return files().unread(map, "logs/");
+    /** Returns the members of the cluster that are present and respond. Needs no key. */
+    public Set<DiskId> readableDisks() throws IOException {
+        return files().readableDisks();
+    }
+
+    /**
+     * Returns whether a log's readable steps end before one that was completed. The next step may
+     * be an unfinished write, but a later one is begun only after it. Nothing may write meanwhile.
+     *
+     * @param lastNumber the number of the last readable step
+     */
+    public boolean lacksStepsAfter(LogId log, long lastNumber) throws IOException {
+        for (long number = lastNumber + 2; number < lastNumber + 2 + PROBED_STEPS; number++) {
+            if (files().holdsShardsOf(
+                            "logs/" + log + "/steps/" + StepManifest.manifestName(number))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.ClusterMap;
-import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.StorageClass;
@@ -52,15 +51,6 @@ public final class DiskFiles implements BackupStore {
     /** About 20 MB. Labels never change. */
     private static final int CACHED_LABELS_MAX = 32_768;
 
-    /**
-     * The members of a cluster that a listing has not read.
-     *
-     * @param mayHideFiles whether a file can have reached its write quorum and still be omitted
-     */
-    public record Unread(List<DiskId> disks, boolean mayHideFiles) {
-        public static final Unread NONE = new Unread(List.of(), false);
-    }
-
     /** A complete write of a file. */
     record Write(String name, long startedMs, StreamManifest manifest, StreamShards shards) {}
 
@@ -98,7 +88,7 @@ public final class DiskFiles implements BackupStore {
 
     /** Reads from the stopped disks. The caller keeps ownership of them. */
     public static DiskFiles ofDisks(OfflineDisks disks, KeyRing keys) {
-        return new DiskFiles(disks.inventory(), keys);
+        return new DiskFiles(disks.inventory(OfflineDisks.Owners.RECORDED), keys);
     }
 
     /**
@@ -184,27 +174,16 @@ public final class DiskFiles implements BackupStore {
         return count;
     }
 
-    /**
-     * Returns the disks of a map that are absent or do not respond. They may hide a file below the
-     * prefix if they are a write quorum, alone or with the shards of an unreadable stream.
-     */
-    public Unread unread(ClusterMap map, String prefix) throws IOException {
-        RangeListing listing = listing(FileStreamIds.ofPrefix(prefix));
-        List<StreamShards> unreadable = new ArrayList<>();
-        for (var batch = listing.nextBatch(); !batch.isEmpty(); batch = listing.nextBatch()) {
-            unreadable.addAll(writes(batch).unreadable());
-        }
-        Set<DiskId> unread = new TreeSet<>();
-        map.disks().stream()
-                .filter(disk -> disk.health() != DiskHealth.OFFLINE)
-                .forEach(disk -> unread.add(disk.id()));
-        inventory.disks().stream()
-                .filter(listing::hasResponded)
-                .forEach(disk -> inventory.memberId(disk).ifPresent(unread::remove));
-        return new Unread(
-                List.copyOf(unread),
-                unread.size() >= RangeListing.writeQuorum(map.disks())
-                        || mayReach(unreadable, unread.size(), RedundancyScheme::writeQuorum));
+    /** Returns the members of the cluster that are present and respond. Needs no key. */
+    public Set<DiskId> readableDisks() throws IOException {
+        RangeListing listing = listing(FileStreamIds.ofPrefix(""));
+        return inventory.memberIds(
+                inventory.disks().stream().filter(listing::hasResponded).toList());
+    }
+
+    /** Returns whether any shard of a file is found, even if there are too few to read it. */
+    public boolean holdsShardsOf(String name) throws IOException {
+        return !listing(FileStreamIds.ofName(name)).nextBatch().isEmpty();
     }
 
     /** Returns whether any disk that responds holds a shard of a file. Needs no key. */
@@ -327,23 +306,16 @@ public final class DiskFiles implements BackupStore {
             List<StreamShards> unreadable,
             ToIntFunction<RedundancyScheme> quorum)
             throws IOException {
-        if (mayReach(unreadable, listing.unreachableCount(), quorum)) {
-            throw listing.outage();
-        }
-    }
-
-    private static boolean mayReach(
-            List<StreamShards> unreadable, int hiddenMax, ToIntFunction<RedundancyScheme> quorum) {
+        int hiddenMax = listing.unreachableCount();
         for (StreamShards stream : unreadable) {
             RedundancyScheme scheme = stream.storageClass().scheme();
             int count = stream.distinctCount();
             if (hiddenMax > 0
                     && count < scheme.totalShards()
                     && count + hiddenMax >= quorum.applyAsInt(scheme)) {
-                return true;
+                throw listing.outage();
             }
         }
-        return false;
     }
 
     private Optional<Write> write(StreamShards shards) throws IOException {

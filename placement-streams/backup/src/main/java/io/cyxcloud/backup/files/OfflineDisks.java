@@ -64,6 +64,14 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class OfflineDisks implements ShardTransport, AutoCloseable {
+    /** Tells which members of the cluster have all of their shards in the given directories. */
+    public interface Owners {
+        /** Asks the directories, in which disk processes record their ids. */
+        Owners RECORDED = NodeIdentity::completeOwners;
+
+        Set<DiskId> of(List<Path> directories);
+    }
+
     private static final int READS_MAX = 16;
     private static final DiskLocation HERE = new DiskLocation("here", "here");
     private static final DiskEndpoint NONE = new DiskEndpoint("none", 1);
@@ -77,7 +85,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     private final SortedMap<DiskId, ShardEngine> disks = new TreeMap<>();
 
     /** The keys are not the cluster's ids, because one disk can have several directories. */
-    private final Map<DiskId, DiskId> owners = new HashMap<>();
+    private final Map<DiskId, Path> directories = new HashMap<>();
 
     private final Scratch scratch = new Scratch();
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
@@ -182,7 +190,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
                             ? ShardEngine.openReadOnly(
                                     directory, NO_MAINTENANCE, scratch.directory())
                             : ShardEngine.open(directory, NO_MAINTENANCE));
-            NodeIdentity.owner(directory).ifPresent(owner -> owners.put(id, owner));
+            directories.put(id, directory);
         } catch (StorageDirectoryException | IOException e) {
             progress.accept("skipped: " + e.getMessage());
         }
@@ -235,7 +243,7 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
     }
 
     /** Returns the disks as nodes whose shards can be listed. */
-    ShardInventory inventory() {
+    ShardInventory inventory(Owners owners) {
         return new ShardInventory() {
             @Override
             public List<DiskInfo> disks() {
@@ -243,8 +251,8 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             }
 
             @Override
-            public Optional<DiskId> memberId(DiskInfo disk) {
-                return Optional.ofNullable(owners.get(disk.id()));
+            public Set<DiskId> memberIds(List<DiskInfo> disks) {
+                return owners.of(disks.stream().map(DiskInfo::id).map(directories::get).toList());
             }
 
             @Override

@@ -119,7 +119,7 @@ final class RangeListing {
     }
 
     /** Returns the lowest write quorum of a file that is written to these disks now. */
-    static int writeQuorum(List<DiskInfo> disks) {
+    private static int writeQuorum(List<DiskInfo> disks) {
         ClusterMap map =
                 new ClusterMap(
                         0, disks.stream().sorted(Comparator.comparing(DiskInfo::id)).toList());

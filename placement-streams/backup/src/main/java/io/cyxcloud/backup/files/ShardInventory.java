@@ -9,9 +9,10 @@ import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Running or stopped disks, whose shards can be listed and read. Thread-safe. */
 interface ShardInventory {
@@ -21,9 +22,9 @@ interface ShardInventory {
     /** Returns the disks that may hold shards, whether or not they respond. */
     List<DiskInfo> disks();
 
-    /** Returns the id that one of these disks has in the cluster map; empty if it is unknown. */
-    default Optional<DiskId> memberId(DiskInfo disk) {
-        return Optional.of(disk.id());
+    /** Returns the ids in the cluster map whose shards are all on the given ones of these disks. */
+    default Set<DiskId> memberIds(List<DiskInfo> disks) {
+        return disks.stream().map(DiskInfo::id).collect(Collectors.toSet());
     }
 
     /** Lists the first page of a disk's shards in a range. */

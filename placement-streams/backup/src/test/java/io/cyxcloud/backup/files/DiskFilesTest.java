@@ -9,7 +9,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.DiskInfo;
 import io.cyxcloud.events.value.RedundancyScheme;
@@ -277,18 +276,16 @@ final class DiskFilesTest {
     }
 
     @Test
-    void unreadDisksMayHideAFileIfTheyCanCompleteItsWriteQuorum() throws IOException {
-        ClusterMap map = new ClusterMap(1, nodes.disks);
+    void namesTheDisksThatRespondAndFindsTheRemainsOfAFile() throws IOException {
         StreamId stream = nodes.write(keys, NAME, StorageClass.COMPACT, content);
         nodes.down.addAll(nodes.disks.subList(0, 2));
-        List<DiskId> ids = List.of(new DiskId("n00"), new DiskId("n01"));
-        assertThat(files().unread(map, "logs/")).isEqualTo(new DiskFiles.Unread(ids, false));
+        nodes.lose(stream, 3);
 
-        nodes.lose(stream, 3); // Three shards and two disks reach the quorum of RS(4,2).
-        assertThat(files().unread(map, "logs/")).isEqualTo(new DiskFiles.Unread(ids, true));
-
-        nodes.lose(stream, 4);
-        assertThat(files().unread(map, "logs/")).isEqualTo(new DiskFiles.Unread(ids, false));
+        assertThat(files().readableDisks())
+                .hasSize(nodes.disks.size() - 2)
+                .doesNotContain(new DiskId("n00"), new DiskId("n01"));
+        assertThat(files().holdsShardsOf(NAME)).isTrue();
+        assertThat(files().holdsShardsOf(NAME + "2")).isFalse();
     }
 
     @Test

@@ -9,22 +9,43 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the file that records a data directory's node id and a random disk id. Without this
- * check, a directory mounted on the wrong node would serve shards that the event log locates
- * elsewhere.
+ * Manages the file that records a data directory's node id, a random disk id and, if the node has
+ * several directories, their number. Without this check, a directory mounted on the wrong node
+ * would serve shards that the event log locates elsewhere.
  */
 public final class NodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
     private static final String FILE_NAME = "disk-id";
+
+    private record Claim(String owner, String disk, int directoryCount) {
+        /** A missing line is empty. */
+        static Claim read(Path directory) throws IOException {
+            List<String> lines = Files.readAllLines(directory.resolve(FILE_NAME));
+            IntFunction<String> line = i -> i < lines.size() ? lines.get(i).strip() : "";
+            String count = line.apply(2);
+            return new Claim(
+                    line.apply(0),
+                    line.apply(1),
+                    count.matches("[0-9]{1,9}") ? Integer.parseInt(count) : 1);
+        }
+
+        void write(Path directory) throws IOException {
+            DurableFiles.replace(
+                    directory.resolve(FILE_NAME),
+                    owner + "\n" + disk + "\n" + (directoryCount > 1 ? directoryCount + "\n" : ""));
+        }
+    }
 
     private NodeIdentity() {}
 
@@ -39,7 +60,7 @@ public final class NodeIdentity {
         Map<String, Path> seen = new HashMap<>();
         for (Path directory : directories) {
             try {
-                String disk = claim(directory, id);
+                String disk = claim(directory, id, directories.size());
                 Path before = seen.putIfAbsent(disk, directory);
                 if (before != null) {
                     throw StorageDirectoryException.rejection(
@@ -65,40 +86,46 @@ public final class NodeIdentity {
                 && !Files.readString(file, StandardCharsets.ISO_8859_1)
                         .matches(Pattern.quote(id.value()) + "\n[0-9a-f-]{36}\n")) {
             DurableFiles.replace(directory.resolve(DamageCheck.MARKER), "");
-            var _ = write(file, id);
+            new Claim(id.value(), UUID.randomUUID().toString(), 1).write(directory);
         }
     }
 
-    /** Returns the node that has claimed a directory; empty if that cannot be read. */
-    public static Optional<DiskId> owner(Path directory) {
-        try {
-            return Files.readAllLines(directory.resolve(FILE_NAME)).stream()
-                    .findFirst()
-                    .map(line -> new DiskId(line.strip()));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty();
+    /** Returns the nodes that have all of their data directories among the given ones. */
+    public static Set<DiskId> completeOwners(List<Path> directories) {
+        Map<DiskId, Set<String>> found = new HashMap<>();
+        Map<DiskId, Integer> expected = new HashMap<>();
+        for (Path directory : directories) {
+            try {
+                Claim claim = Claim.read(directory);
+                DiskId owner = new DiskId(claim.owner());
+                found.computeIfAbsent(owner, _ -> new HashSet<>()).add(claim.disk());
+                expected.merge(owner, claim.directoryCount(), Math::max);
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.warn("{} has no intact {}: {}", directory, FILE_NAME, e.toString());
+            }
         }
+        found.entrySet()
+                .removeIf(node -> node.getValue().size() < expected.getOrDefault(node.getKey(), 1));
+        return found.keySet();
     }
 
     /** Claims one directory and returns its disk id, which is generated on first use. */
-    private static String claim(Path directory, DiskId id) throws IOException {
-        Path file = directory.resolve(FILE_NAME);
+    private static String claim(Path directory, DiskId id, int directoryCount) throws IOException {
         DurableFiles.createDirectories(directory);
-        if (!Files.exists(file)) {
-            return write(file, id);
-        }
-        List<String> lines = Files.readAllLines(file);
-        String owner = lines.isEmpty() ? "" : lines.getFirst().strip();
-        if (!owner.equals(id.value())) {
+        Claim stored =
+                Files.exists(directory.resolve(FILE_NAME))
+                        ? Claim.read(directory)
+                        : new Claim(id.value(), "", 1);
+        if (!stored.owner().equals(id.value())) {
             throw StorageDirectoryException.rejection(
-                    "directory " + directory + " belongs to disk '" + owner + "', not to " + id);
+                    "directory %s belongs to disk '%s', not to %s"
+                            .formatted(directory, stored.owner(), id));
         }
-        return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
-    }
-
-    private static String write(Path file, DiskId id) throws IOException {
-        String disk = UUID.randomUUID().toString();
-        DurableFiles.replace(file, id.value() + "\n" + disk + "\n");
+        String disk = stored.disk().isEmpty() ? UUID.randomUUID().toString() : stored.disk();
+        Claim current = new Claim(id.value(), disk, directoryCount);
+        if (!current.equals(stored)) {
+            current.write(directory);
+        }
         return disk;
     }
 }

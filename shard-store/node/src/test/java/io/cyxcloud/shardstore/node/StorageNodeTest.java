@@ -734,6 +734,20 @@ final class StorageNodeTest {
     }
 
     @Test
+    void eachDirectoryRecordsHowManyItsNodeHas() throws IOException {
+        startOnThreeDisks();
+        node.close();
+        List<Path> all = directories;
+        assertThat(NodeIdentity.completeOwners(all)).containsExactly(ID);
+        assertThat(NodeIdentity.completeOwners(List.of(all.get(0), all.get(1), all.get(1))))
+                .isEmpty();
+
+        directories = all.subList(0, 1);
+        start();
+        assertThat(NodeIdentity.completeOwners(directories)).containsExactly(ID);
+    }
+
+    @Test
     void rejectsDuplicateDiskId() throws IOException {
         startOnThreeDisks();
         node.close();
