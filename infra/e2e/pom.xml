@@ -55,15 +55,28 @@
 
   <profiles>
     <profile>
-      <!-- The fault suites start many processes, which share a class archive. -->
+      <!-- Most fault suites wait for half of their time, so two run at once. Those tagged "alone" follow, one by one.
+           All start many processes, which share a class archive. -->
       <id>faults</id>
+      <properties><fault.forks>2</fault.forks></properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables><test.archive>true</test.archive></systemPropertyVariables>
+              <systemPropertyVariables><test.run>${maven.build.timestamp}</test.run></systemPropertyVariables>
             </configuration>
+            <executions>
+              <execution>
+                <id>integration-tests</id>
+                <configuration><groups>${test.tags} &amp; !alone</groups><forkCount>${fault.forks}</forkCount></configuration>
+              </execution>
+              <execution>
+                <id>alone</id>
+                <goals><goal>integration-test</goal></goals>
+                <configuration><groups>${test.tags} &amp; alone</groups></configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -92,6 +105,7 @@
     <profile>
       <!-- Runs the fault tests for five minutes, and uploads an object of the maximum size. -->
       <id>long</id>
+      <properties><fault.forks>1</fault.forks></properties> <!-- These tests assert times. -->
       <build>
         <plugins>
           <plugin>

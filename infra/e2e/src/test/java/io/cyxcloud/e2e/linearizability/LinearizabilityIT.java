@@ -35,6 +35,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * <p>Use {@code -Dseconds=300} for a longer run and {@code -Dseed=N} to repeat the same faults.
  */
 @Tag("faults")
+@Tag("alone")
 class LinearizabilityIT {
     /** The default is shorter than one round, so exactly one round runs. */
     private static final int SECONDS = Integer.getInteger("seconds", 20);

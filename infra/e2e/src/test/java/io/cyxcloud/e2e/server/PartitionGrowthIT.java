@@ -29,6 +29,7 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /** Raises the partition count of servers with default settings, under the harness's load. */
 @Tag("faults")
+@Tag("alone")
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 class PartitionGrowthIT {
     private static final String VERSIONED = "versioned";

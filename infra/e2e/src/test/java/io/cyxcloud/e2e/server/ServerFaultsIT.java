@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The faults that every change must survive. {@link RandomFaultsIT} injects all kinds. */
 @Tag("faults")
+@Tag("alone")
 class ServerFaultsIT {
     @Test
     void oneMachineSurvivesCrashesAndDamage(@TempDir Path directory) throws Exception {

@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.runtime.config.ConfigKey;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,26 +38,44 @@ public final class TestInstallation {
     private TestInstallation() {}
 
     /**
-     * Returns the path of the launcher. With {@code -Dtest.archive=true}, the first call also
-     * creates the server's class archive, which pays off after about ten starts.
+     * Returns the path of the launcher. The JVMs with the same {@code -Dtest.run} share one
+     * installation, with the server's class archive, which pays off after about ten starts.
      */
     private static synchronized String launcher() throws IOException {
         if (!isInstalled) {
-            Path checkout = checkout();
+            isInstalled = true; // before the archive's server asks for the launcher
             Files.createDirectories(ARCHIVES);
-            link("runtime", Path.of(System.getProperty("java.home")));
-            link("lib", checkout.resolve("infra/dist/target/dist/lib").toRealPath());
-            Files.copy(
-                    checkout.resolve("cyxcloud"),
-                    LAUNCHER,
-                    StandardCopyOption.COPY_ATTRIBUTES,
-                    StandardCopyOption.REPLACE_EXISTING);
-            isInstalled = true;
-            if (Boolean.getBoolean("test.archive")) {
-                createArchive();
+            String run = System.getProperty("test.run", "");
+            Path stamp = HOME.resolve("run");
+            try (FileChannel lock =
+                            FileChannel.open(
+                                    HOME.resolve("lock"),
+                                    StandardOpenOption.CREATE,
+                                    StandardOpenOption.WRITE);
+                    FileLock _ = lock.lock()) {
+                if (run.isEmpty()
+                        || Files.notExists(stamp)
+                        || !Files.readString(stamp).equals(run)) {
+                    install();
+                    if (!run.isEmpty()) {
+                        createArchive();
+                    }
+                    Files.writeString(stamp, run);
+                }
             }
         }
         return LAUNCHER.toString();
+    }
+
+    private static void install() throws IOException {
+        Path checkout = checkout();
+        link("runtime", Path.of(System.getProperty("java.home")));
+        link("lib", checkout.resolve("infra/dist/target/dist/lib").toRealPath());
+        Files.copy(
+                checkout.resolve("cyxcloud"),
+                LAUNCHER,
+                StandardCopyOption.COPY_ATTRIBUTES,
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     /**
