@@ -34,6 +34,7 @@ import io.cyxcloud.tools.archive.ArchiveLocation;
 import io.cyxcloud.tools.restore.LogRecovery;
 import io.cyxcloud.tools.restore.LogRecovery.Members;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -83,7 +85,7 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "DIR",
             arity = "0..*",
             description =
-                    "Disks of stopped servers, or data directories of stopped disk processes, or their parents.")
+                    "Disks of stopped servers. With separate roles, the data directories of stopped disk processes, or their parents.")
     private List<Path> directories = new ArrayList<>();
 
     @Option(
@@ -109,8 +111,8 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Give up this disk or a server's machine for good, such as m1-d2 or m2."
-                            + " Needed for each disk of the cluster that is not listed.")
+                    "Do without this disk, or a server's machine, such as m1-d2 or m2. Servers remove it for good."
+                            + " Needed for each disk that cannot be read completely.")
     private List<String> lost = new ArrayList<>();
 
     @Option(
@@ -223,6 +225,9 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void recoverRoles() throws IOException, InterruptedException {
+        for (Path directory : directories) {
+            requireNoServerDisks(directory);
+        }
         CyxConfig config = withKeyFile(broker.loader("recover")).load();
         Brokers brokers =
                 () -> {
@@ -237,6 +242,18 @@ public final class RecoverCommand implements Callable<Integer> {
             String next = "delete the data directory of each repair role, and start all roles.";
             restore(config, backup, List.of(), new Members(Set.of(), lostDisks()), brokers)
                     .ifPresent(result -> announce(result, next));
+        }
+    }
+
+    private static void requireNoServerDisks(Path parent) throws IOException {
+        if (Files.isDirectory(parent)) {
+            try (Stream<Path> children = Files.list(parent)) {
+                if (children.anyMatch(DiskLabel::existsIn)) {
+                    throw new OperatorException(
+                            "%1$s holds the disks of a server. List each of them, as in 'cyxcloud recover %1$s/d1 %1$s/d2'"
+                                    .formatted(parent));
+                }
+            }
         }
     }
 
@@ -372,11 +389,13 @@ public final class RecoverCommand implements Callable<Integer> {
                     "these disks have no backup, only replicas of an earlier log. List all disks,"
                             + " or add --damaged to restore that log");
         }
+        String giveUp =
+                members.known().isEmpty()
+                        ? "do without the unread shards of %s, and "
+                        : "remove %s for good, and ";
         String effects =
                 (isDamaged ? "set the log's replicas aside, and " : "")
-                        + (lost.isEmpty()
-                                ? ""
-                                : "give up " + String.join(", ", lost) + " for good, and ");
+                        + (lost.isEmpty() ? "" : giveUp.formatted(String.join(", ", lost)));
         if (!approve(effects + "build a new log with:\n" + plan)) {
             if (json) {
                 Terminal.print(spec, EventJson.render(plan));

@@ -100,6 +100,8 @@ class RecoveryPlanTest {
         Path unmounted = directory.resolve("run");
         assertThat(Commands.output(1, "recover", disk.root().toString(), unmounted.toString()))
                 .contains("no intact disk.json in [" + unmounted);
+        assertThat(Commands.output(1, "recover", directory.toString()))
+                .contains("holds the disks of a server");
         assertThat(refusal(export, disk)).contains("may have a later backup");
         assertThat(refusal(export, disk, "--accept-loss"))
                 .contains("000001-clone may be that of a clone");
@@ -124,7 +126,10 @@ class RecoveryPlanTest {
         assertThat(unconfirmed(directory, first, second, "--lost=disk-3,disk-4"))
                 .contains("--lost disk-4: the backup names no such disk");
         assertThat(unconfirmed(directory, first, second, "--lost=disk-3"))
-                .contains("Plan: give up disk-3 for good", "1 step ", "2 disks were read");
+                .contains(
+                        "Plan: do without the unread shards of disk-3",
+                        "1 step ",
+                        "2 disks were read");
         assertThat(unconfirmed(directory, first, second, "--accept-loss"))
                 .contains("Plan: ", "1 step ", "caution: " + doubt);
 
@@ -133,7 +138,7 @@ class RecoveryPlanTest {
                 .contains("Plan: ", "2 steps ", "3 disks were read")
                 .doesNotContain("not read", "skipped");
 
-        Files.writeString(third.resolve("disk-id"), "disk-3\none-of-two\n2\n");
+        Files.writeString(third.resolve("disk-id"), "disk-3\nown\nown\nother\n");
         assertThat(unconfirmed(directory, directory)).contains(doubt).doesNotContain("Plan: ");
     }
 
@@ -154,6 +159,17 @@ class RecoveryPlanTest {
                 .contains("later steps have too few shards", "--accept-loss")
                 .doesNotContain("Plan: ");
         assertThat(unconfirmed(directory, directory, "--accept-loss")).contains("Plan: ");
+        assertThat(unconfirmed(directory, directory.resolve("disk-2")))
+                .as("the likely cause comes first")
+                .contains("'--lost disk-1,disk-3'");
+    }
+
+    @Test
+    void anUnreadableBackupNamesTheAlternatives(@TempDir Path directory) throws Exception {
+        writeOneShard(directory, "disk-1", 1);
+
+        assertThat(unconfirmed(directory, directory))
+                .contains("there is no log", "--from", "salvage");
     }
 
     @Test

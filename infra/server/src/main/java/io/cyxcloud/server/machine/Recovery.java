@@ -14,6 +14,7 @@ import io.cyxcloud.machine.log.ForeignReplicas;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ public final class Recovery {
             }
         }
         listed.stream()
-                .filter(disk -> Files.notExists(disk.shards()))
+                .filter(disk -> Files.notExists(disk.shards(), LinkOption.NOFOLLOW_LINKS))
                 .forEach(disk -> holders.put(disk.name().id(), false));
         return holders;
     }
@@ -160,7 +161,9 @@ public final class Recovery {
                                             || machine.nameOf(disk).toString().equals(name))
                             .toList();
             if (disks.stream().map(machine::nameOf).anyMatch(this::isListed)) {
-                throw refuse(name + " is listed, so it is not lost");
+                throw refuse(
+                        name
+                                + " is listed, so it is not lost. To give it up, omit it from the directories");
             }
             if (machine.name().equals(name) || !disks.isEmpty()) {
                 return roster.withMachine(without(machine, disks));

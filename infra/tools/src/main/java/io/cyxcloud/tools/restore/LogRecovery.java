@@ -101,6 +101,7 @@ public final class LogRecovery {
     private final List<String> cautions = new ArrayList<>();
     private final boolean acceptsLoss;
     private final boolean isLogNamed;
+    private final List<String> losses;
 
     /**
      * Verifies the files, and plans the recovery. Needs no broker.
@@ -110,7 +111,7 @@ public final class LogRecovery {
      * @param wanted the log to restore; null for the latest
      * @param acceptsLoss whether to give up changes that are behind damage, or only in another
      *     backup
-     * @throws OperatorException if no log can be restored, or only with a loss that is not accepted
+     * @throws OperatorException if no log can be restored
      * @throws IOException if a backup cannot be read now
      */
     public LogRecovery(
@@ -133,26 +134,15 @@ public final class LogRecovery {
                 wanted == null && backups.size() == 1
                         ? EmptyBackup.plan(source, replicas)
                         : Optional.empty();
-        this.plan =
-                empty.isPresent() ? empty.get() : RestorePlanner.choose(source, wanted, progress);
+        this.plan = empty.isPresent() ? empty.get() : choose(source, wanted, progress);
         findCautions();
-        List<String> reasons = laterBackups(progress);
-        Optional.ofNullable(plan.loss()).ifPresent(reasons::add);
+        this.losses = laterBackups(progress);
+        Optional.ofNullable(plan.loss()).ifPresent(losses::add);
         if (source instanceof DiskBackup onDisks && empty.isEmpty() && lacksLastSteps(onDisks)) {
-            reasons.add("later steps have too few shards, so disks are missing or damaged");
+            losses.add("later steps have too few shards, so disks are missing or damaged");
         }
-        if (!reasons.isEmpty()) {
-            String loss =
-                    "changes after %s are not restored: %s"
-                            .formatted(
-                                    Instant.ofEpochMilli(plan.recoveryPointMs()),
-                                    String.join("; ", reasons));
-            if (!acceptsLoss) {
-                throw new OperatorException(
-                        "%s. Nothing was changed. Use --accept-loss to restore up to %s"
-                                .formatted(loss, Instant.ofEpochMilli(plan.recoveryPointMs())));
-            }
-            progress.accept(loss);
+        if (acceptsLoss && !losses.isEmpty()) {
+            progress.accept(describeLosses());
         }
     }
 
@@ -204,7 +194,7 @@ public final class LogRecovery {
     /**
      * Reads all records, and returns what {@link #run} would restore. Call it once.
      *
-     * @throws OperatorException if a disk was not read, and that loss is not accepted
+     * @throws OperatorException if a disk was not read or changes are lost, unless that is accepted
      */
     public Report preview(Members members) throws IOException {
         ReplicaTail tail = new ReplicaTail(plan, replicas);
@@ -225,21 +215,55 @@ public final class LogRecovery {
             checkDisks(
                     onDisks.get().readableDisks(), Objects.requireNonNull(lastMap.get()), members);
         }
+        // Missing disks come first, because they may be the cause of a loss.
+        requireLossesAccepted();
         return report(tail);
     }
 
     /**
-     * Writes the log to new, empty brokers. Fails as {@link LogRestore#run} does. It reads the
-     * replicas again, because their replayed journals can add records that {@link #preview} did not
-     * see, and because the records need not fit in memory.
+     * Writes the log to new, empty brokers. Fails as {@link LogRestore#run} does, or if a loss is
+     * not accepted. It reads the replicas again, because their replayed journals can add records
+     * that {@link #preview} did not see, and because the records need not fit in memory.
      *
      * @param setAside the directories that the replicas have now
      */
     public Report run(List<Path> setAside) throws IOException, InterruptedException {
+        requireLossesAccepted();
         replayJournals(setAside);
         ReplicaTail tail = new ReplicaTail(plan, setAside);
         restore.run(plan, tail, backups);
         return report(tail);
+    }
+
+    private static RestorePlan choose(
+            BackupStore source, @Nullable LogId wanted, Consumer<String> progress)
+            throws IOException {
+        try {
+            return RestorePlanner.choose(source, wanted, progress);
+        } catch (OperatorException e) {
+            if (source instanceof DiskBackup onDisks && onDisks.unreadableCount() > 0) {
+                throw new OperatorException(
+                        e.getMessage()
+                                + ". Check that all disks are listed and mounted. Otherwise restore an export with --from, or use 'cyxcloud salvage'",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private void requireLossesAccepted() {
+        if (!acceptsLoss && !losses.isEmpty()) {
+            throw new OperatorException(
+                    "%s. Nothing was changed. Use --accept-loss to restore up to %s"
+                            .formatted(
+                                    describeLosses(),
+                                    Instant.ofEpochMilli(plan.recoveryPointMs())));
+        }
+    }
+
+    private String describeLosses() {
+        return "changes after %s are not restored: %s"
+                .formatted(Instant.ofEpochMilli(plan.recoveryPointMs()), String.join("; ", losses));
     }
 
     /** The recovered cluster deletes the other backups' logs after its second checkpoint. */
@@ -306,12 +330,12 @@ public final class LogRecovery {
             acceptLoss(
                     "%s not read completely, and may have a later backup: %s"
                             .formatted(Plural.of(unread.size(), "disk was", "disks were"), names),
-                    "Mount or start what is missing, and list it too. If it is gone for good, add '--lost %s'"
+                    "Mount or start what is missing, and list it too. If that is gone for good, add '--lost %s'"
                             .formatted(names));
         }
         if (members.known().isEmpty()) {
             cautions.add(
-                    "%s read. Check that no other joined after the recovery point, because it may have a later backup"
+                    "%s read completely. Check that no other joined after the recovery point, because it may have a later backup"
                             .formatted(Plural.of(read.size(), "disk was", "disks were")));
         }
     }

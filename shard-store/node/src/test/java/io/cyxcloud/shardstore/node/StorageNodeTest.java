@@ -734,17 +734,17 @@ final class StorageNodeTest {
     }
 
     @Test
-    void eachDirectoryRecordsHowManyItsNodeHas() throws IOException {
+    void eachDirectoryNamesTheOthersOfItsNode() throws IOException {
         startOnThreeDisks();
         node.close();
-        List<Path> all = directories;
-        assertThat(NodeIdentity.completeOwners(all)).containsExactly(ID);
-        assertThat(NodeIdentity.completeOwners(List.of(all.get(0), all.get(1), all.get(1))))
-                .isEmpty();
+        List<Path> former = directories;
+        assertThat(NodeIdentity.completeOwners(former)).containsExactly(ID);
+        assertThat(NodeIdentity.completeOwners(former.subList(0, 2))).isEmpty();
 
-        directories = all.subList(0, 1);
+        directories = List.of(former.get(0), former.get(1), directory.resolve("replacement"));
         start();
         assertThat(NodeIdentity.completeOwners(directories)).containsExactly(ID);
+        assertThat(NodeIdentity.completeOwners(former)).isEmpty();
     }
 
     @Test
