@@ -90,6 +90,18 @@
     </plugins>
   </build>
   <profiles>
+    <!-- A new copy of the jars would invalidate the class archives. -->
+    <profile>
+      <id>prebuilt</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions><execution><id>lib</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The goal on the command line would also describe every other module, which takes minutes. -->
     <profile>
       <id>sbom</id>

@@ -6,7 +6,12 @@
   <artifactId>e2e</artifactId>
   <name>CyxCloud e2e</name>
   <description>End-to-end tests and architecture rules</description>
-  <properties><test.jit>${test.optimized}</test.jit></properties>
+  <properties>
+    <test.jit>${test.optimized}</test.jit>
+    <!-- Most classes wait for much of their time, so two JVMs run them. Each finds only its own servers. -->
+    <test.forks>2</test.forks>
+    <test.runDirectory>/dev/shm/cyxcloud-test-${user.name}-${surefire.forkNumber}</test.runDirectory>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>testkit-base</artifactId><scope>test</scope></dependency>
@@ -46,31 +51,31 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
-          <environmentVariables><CYXCLOUD_BROKER_CONTROLLER_PORT>0</CYXCLOUD_BROKER_CONTROLLER_PORT></environmentVariables>
+          <environmentVariables>
+            <!-- Child processes must use only their configuration file. One that inherits this variable finds no broker. -->
+            <CYXCLOUD_BROKER_CONTROLLER_PORT>0</CYXCLOUD_BROKER_CONTROLLER_PORT>
+            <RUNTIME_DIRECTORY>${test.runDirectory}</RUNTIME_DIRECTORY>
+          </environmentVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>integration-tests</id>
+            <configuration><groups>${test.tags} &amp; !alone</groups><forkCount>${test.forks}</forkCount></configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Most fault suites wait for half of their time, so two run at once. Those tagged "alone" follow, one by one.
-           All start many processes, which share a class archive. -->
+      <!-- The fault suites that are tagged "alone" follow the others, one by one. -->
       <id>faults</id>
-      <properties><fault.forks>2</fault.forks></properties>
       <build>
         <plugins>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><test.run>${maven.build.timestamp}</test.run></systemPropertyVariables>
-            </configuration>
             <executions>
-              <execution>
-                <id>integration-tests</id>
-                <configuration><groups>${test.tags} &amp; !alone</groups><forkCount>${fault.forks}</forkCount></configuration>
-              </execution>
               <execution>
                 <id>alone</id>
                 <goals><goal>integration-test</goal></goals>
@@ -84,6 +89,7 @@
     <profile>
       <!-- Runs test clusters as containers of the image CYX_IMAGE, if a container engine is available. -->
       <id>containers</id>
+      <properties><test.forks>1</test.forks><test.runDirectory/></properties>
       <build>
         <plugins>
           <plugin>
@@ -105,7 +111,7 @@
     <profile>
       <!-- Runs the fault tests for five minutes, and uploads an object of the maximum size. -->
       <id>long</id>
-      <properties><fault.forks>1</fault.forks></properties> <!-- These tests assert times. -->
+      <properties><test.forks>1</test.forks><test.runDirectory/></properties> <!-- These tests assert times. -->
       <build>
         <plugins>
           <plugin>

@@ -102,9 +102,7 @@ class DamagedLogIT {
                     assertThat(objects.get(key))
                             .as(key)
                             .isEqualTo(TestBucketClient.content(key, size)));
-            await().atMost(TestServer.WAIT_MAX)
-                    .untilAsserted(
-                            () -> assertThat(server.run("status").output()).contains("HEALTHY"));
+            server.awaitStatus("HEALTHY");
         }
     }
 
@@ -209,10 +207,7 @@ class DamagedLogIT {
         server.kill();
 
         server.start(options);
-        await().atMost(TestServer.WAIT_MAX)
-                .untilAsserted(() ->
-                        assertThat(server.run("status").output())
-                                .contains("UNAVAILABLE", "cyxcloud recover"));
+        server.awaitStatus("UNAVAILABLE", "cyxcloud recover");
         Path report = server.disks().getFirst().resolveSibling("lost.jsonl");
         var _ = server.output("recover", "--yes", "--report=" + report);
         server.awaitReady();

@@ -39,18 +39,18 @@ class HungMountIT {
                 server.awaitReady();
                 s3.createBucket();
                 s3.put("before", OBJECT_BYTES);
-                awaitStatus(server, "HEALTHY");
+                server.awaitStatus("HEALTHY");
                 assertThat(backing.resolve("state")).isDirectory();
                 assertThat(backing.resolve("log")).isDirectory();
 
                 Shell.signal("STOP", daemon.toHandle());
-                awaitStatus(server, "m1-d3 at " + disk + " is out of service");
+                server.awaitStatus("m1-d3 at " + disk + " is out of service");
                 s3.put("during", OBJECT_BYTES);
                 assertThat(s3.get("before"))
                         .isEqualTo(TestBucketClient.content("before", OBJECT_BYTES));
 
                 Shell.signal("CONT", daemon.toHandle());
-                awaitStatus(server, "HEALTHY");
+                server.awaitStatus("HEALTHY");
                 assertThat(s3.get("during"))
                         .isEqualTo(TestBucketClient.content("during", OBJECT_BYTES));
             } finally {
@@ -58,11 +58,5 @@ class HungMountIT {
                 Shell.run("umount", "--lazy", disk.toString());
             }
         }
-    }
-
-    private static void awaitStatus(TestServer server, String text) {
-        await().atMost(TestServer.WAIT_MAX)
-                .untilAsserted(() -> assertThat(server.run("status").output()).contains(text));
-        TestServer.report("status: " + text);
     }
 }

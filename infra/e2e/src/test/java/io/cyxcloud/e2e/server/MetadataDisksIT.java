@@ -20,7 +20,6 @@ import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -59,8 +58,7 @@ class MetadataDisksIT {
             server.awaitReady();
             theft.prepare(objects);
             objects.put("erased", OBJECT_BYTES);
-            awaitStatus(
-                    server,
+            server.awaitStatus(
                     "HEALTHY",
                     "in sync on m1-d4, m1-d5, m1-d6",
                     "any 1 disk",
@@ -76,7 +74,7 @@ class MetadataDisksIT {
             assertThat(ssds.getLast().resolve("state/m1-d6")).exists();
             Files.move(ssds.getLast(), directory.resolve("lost"));
             Files.createFile(ssds.getLast());
-            awaitStatus(server, "DEGRADED", "disk m1-d6", "in sync on m1-d1, m1-d4, m1-d5");
+            server.awaitStatus("DEGRADED", "disk m1-d6", "in sync on m1-d1, m1-d4, m1-d5");
             objects.put("after", OBJECT_BYTES);
             var _ = server.output("machine", "drain", "m1-d5");
             server.stop();
@@ -113,7 +111,7 @@ class MetadataDisksIT {
                 BucketId bucket = survivor.metadata(config).bucket(BUCKET).orElseThrow().bucket();
                 var log = CommandLog.pinnedTo(survivor.backgroundLog(), survivor.recoveredMs());
                 assertThat(log.partitionCount(Topics.OBJECT_COMMANDS)).isOne();
-                awaitStatus(server, "in sync on m1-d4, m1-d5, m1-d6");
+                server.awaitStatus("in sync on m1-d4, m1-d5, m1-d6");
                 server.stop();
                 CommandId id = new CommandId(UUID.randomUUID());
                 var delete = new DeleteObject(id, bucket, "kept", new Always(), 1, null, false);
@@ -142,12 +140,5 @@ class MetadataDisksIT {
             assertThat(objects.get("kept"))
                     .isEqualTo(TestBucketClient.content("kept", OBJECT_BYTES));
         }
-    }
-
-    private static void awaitStatus(TestServer server, String... parts) {
-        await().atMost(TestServer.WAIT_MAX)
-                .pollInterval(Duration.ofSeconds(2))
-                .untilAsserted(() -> assertThat(server.run("status").output()).contains(parts));
-        TestServer.report(String.join("; ", parts));
     }
 }

@@ -29,6 +29,7 @@ public final class TestInstallation {
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-BytecodeVerificationRemote");
 
+    private static final String LIBRARIES = "infra/dist/target/dist/lib";
     private static final Path HOME = Path.of("target/installation").toAbsolutePath();
     private static final Path LAUNCHER = HOME.resolve("cyxcloud");
     private static final Path ARCHIVES = HOME.resolve("archives");
@@ -38,39 +39,42 @@ public final class TestInstallation {
     private TestInstallation() {}
 
     /**
-     * Returns the path of the launcher. The JVMs with the same {@code -Dtest.run} share one
-     * installation, with the server's class archive, which pays off after about ten starts.
+     * Returns the path of the launcher. All JVMs that test one build share its installation, with
+     * the server's class archive, which pays off after about ten starts.
      */
     private static synchronized String launcher() throws IOException {
         if (!isInstalled) {
             isInstalled = true; // before the archive's server asks for the launcher
-            Files.createDirectories(ARCHIVES);
-            String run = System.getProperty("test.run", "");
-            Path stamp = HOME.resolve("run");
+            Files.createDirectories(HOME);
+            Path checkout = checkout();
+            String build =
+                    "%s %s %s"
+                            .formatted(
+                                    System.getProperty("java.home"),
+                                    Files.getLastModifiedTime(checkout.resolve("cyxcloud")),
+                                    Files.getLastModifiedTime(checkout.resolve(LIBRARIES)));
+            Path stamp = HOME.resolve("build");
             try (FileChannel lock =
                             FileChannel.open(
                                     HOME.resolve("lock"),
                                     StandardOpenOption.CREATE,
                                     StandardOpenOption.WRITE);
                     FileLock _ = lock.lock()) {
-                if (run.isEmpty()
-                        || Files.notExists(stamp)
-                        || !Files.readString(stamp).equals(run)) {
-                    install();
-                    if (!run.isEmpty()) {
-                        createArchive();
-                    }
-                    Files.writeString(stamp, run);
+                if (Files.notExists(stamp) || !Files.readString(stamp).equals(build)) {
+                    install(checkout);
+                    createArchive();
+                    Files.writeString(stamp, build);
                 }
             }
         }
         return LAUNCHER.toString();
     }
 
-    private static void install() throws IOException {
-        Path checkout = checkout();
+    private static void install(Path checkout) throws IOException {
+        DirectoryTree.delete(ARCHIVES);
+        Files.createDirectories(ARCHIVES);
         link("runtime", Path.of(System.getProperty("java.home")));
-        link("lib", checkout.resolve("infra/dist/target/dist/lib").toRealPath());
+        link("lib", checkout.resolve(LIBRARIES).toRealPath());
         Files.copy(
                 checkout.resolve("cyxcloud"),
                 LAUNCHER,

@@ -269,6 +269,15 @@ public final class TestServer implements AutoCloseable {
         return result.output();
     }
 
+    /** Waits until {@code status} prints all of the texts. Each call costs a JVM's start. */
+    public void awaitStatus(String... parts) {
+        await().atMost(WAIT_MAX)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(run("status").output()).contains(parts));
+        report("status: " + String.join("; ", parts));
+    }
+
     /** Sends SIGTERM, and checks that the server stops cleanly. */
     public void stop() {
         requireAlive();
