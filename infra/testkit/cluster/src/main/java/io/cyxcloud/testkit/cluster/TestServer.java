@@ -313,6 +313,8 @@ public final class TestServer implements AutoCloseable {
                 TestInstallation.command(wrapper, flags, arguments).directory(directory.toFile());
         if (launcher != null) {
             builder.command().set(wrapper.size(), launcher.toString());
+            // Without this, the other build would replace the installation's class archive.
+            builder.environment().merge("CYXCLOUD_JAVA_OPTS", " -Xshare:auto", String::concat);
         }
         builder.environment().remove("RUNTIME_DIRECTORY");
         builder.environment().put("XDG_RUNTIME_DIR", directory.resolve("run").toString());
