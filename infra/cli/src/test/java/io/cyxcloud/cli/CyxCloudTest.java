@@ -154,12 +154,14 @@ class CyxCloudTest {
     void recoverRejectsOptionsThatItWouldIgnore() {
         assertThat(run("recover", "--damaged")).isEqualTo(1);
         assertThat(run("recover", "--from=export", "--lost=disk-1")).isEqualTo(1);
+        assertThat(run("recover", "--from=export", "--disk-count=3")).isEqualTo(1);
         assertThat(run("recover", "--log=000001-a")).isEqualTo(1);
         assertThat(run("recover", "--from=export", "--force")).isEqualTo(1);
         assertThat(err.toString())
                 .contains(
                         "only to servers",
                         "--lost needs",
+                        "--disk-count needs",
                         "--log needs",
                         "only to a running cluster");
     }

@@ -38,7 +38,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +73,7 @@ import picocli.CommandLine.Spec;
             "  cyxcloud recover /mnt/d1 /mnt/d2 /mnt/d3 /mnt/d4",
             "  cyxcloud recover /mnt/d* --from /backup/log",
             "  cyxcloud recover --from /backup/log --dry-run",
-            "  cyxcloud recover /mnt/disk-* --key-file master.key --config operator.yaml",
+            "  cyxcloud recover /mnt/disk-* --disk-count 14 --key-file master.key --config operator.yaml",
             "Exit code: 0 on success, 1 on failure or if --dry-run finds a damaged backup file."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -99,6 +98,14 @@ public final class RecoverCommand implements Callable<Integer> {
             paramLabel = "ID=HOST:PORT",
             description = "Read from this running disk process instead. Repeat it for every disk.")
     private Map<String, String> nodes = new LinkedHashMap<>();
+
+    @Option(
+            names = "--disk-count",
+            paramLabel = "N",
+            description =
+                    "The number of disk processes that the cluster had, including lost ones. Needed"
+                            + " to read the disks of separate roles.")
+    private @Nullable Integer diskCount;
 
     @Option(
             names = "--key-file",
@@ -170,15 +177,19 @@ public final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         directories.forEach(Disk::requireReadable);
         boolean isOfServers = directories.stream().anyMatch(DiskLabel::existsIn);
-        if (!lost.isEmpty() && directories.isEmpty() && nodes.isEmpty()) {
+        if (!lost.isEmpty() && !readsDisks()) {
             throw new OperatorException("--lost needs the other disks, or --disk");
+        }
+        if (diskCount != null && (diskCount < 1 || isOfServers || !readsDisks())) {
+            throw new OperatorException(
+                    "--disk-count needs a positive number, and the disks of separate roles");
         }
         if (isDamaged && !isOfServers) {
             throw new OperatorException(
                     "--damaged applies only to servers: list all their disks, as in"
                             + " 'cyxcloud recover --damaged /mnt/d1 /mnt/d2'");
         }
-        boolean isRunning = directories.isEmpty() && nodes.isEmpty() && export == null;
+        boolean isRunning = !readsDisks() && export == null;
         if (isRunning && log != null) {
             throw new OperatorException("--log needs disks, --from or --disk");
         }
@@ -202,6 +213,10 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new OperatorException(
                     "the recovery did not finish: " + OperatorException.describe(e), e);
         }
+    }
+
+    private boolean readsDisks() {
+        return !directories.isEmpty() || !nodes.isEmpty();
     }
 
     private void recoverRunning() throws IOException, InterruptedException {
@@ -240,7 +255,8 @@ public final class RecoverCommand implements Callable<Integer> {
                                 config, directories, Owners.RECORDED, dryRun, this::progress)
                         : DiskBackup.ofRunning(config, endpoints())) {
             String next = "delete the data directory of each repair role, and start all roles.";
-            restore(config, backup, List.of(), new Members(Set.of(), lostDisks()), brokers)
+            var members = Members.ofSeparateRoles(lostDisks(), diskCount == null ? 0 : diskCount);
+            restore(config, backup, List.of(), members, brokers)
                     .ifPresent(result -> announce(result, next));
         }
     }
@@ -356,11 +372,8 @@ public final class RecoverCommand implements Callable<Integer> {
         if (!dryRun) {
             LogRecovery.replayJournals(replicas);
         }
-        Set<DiskId> excused = new HashSet<>(holders.keySet());
-        excused.removeIf(holders::get);
         try (DiskBackup backup = LogRecovery.backupOn(config, disks, dryRun, this::progress)) {
-            return restore(
-                    config, backup, replicas, new Members(holders.keySet(), excused), brokers);
+            return restore(config, backup, replicas, Members.ofRoster(holders), brokers);
         }
     }
 
@@ -390,9 +403,9 @@ public final class RecoverCommand implements Callable<Integer> {
                             + " or add --damaged to restore that log");
         }
         String giveUp =
-                members.known().isEmpty()
-                        ? "do without the unread shards of %s, and "
-                        : "remove %s for good, and ";
+                members.hasRoster()
+                        ? "remove %s for good, and "
+                        : "do without the unread shards of %s, and ";
         String effects =
                 (isDamaged ? "set the log's replicas aside, and " : "")
                         + (lost.isEmpty() ? "" : giveUp.formatted(String.join(", ", lost)));
@@ -421,7 +434,7 @@ public final class RecoverCommand implements Callable<Integer> {
         if (export != null) {
             backups.add(ArchiveLocation.open(export, config));
         }
-        if (!directories.isEmpty() || !nodes.isEmpty()) {
+        if (readsDisks()) {
             backups.add(onDisks);
             int count = onDisks.unreadableCount();
             if (count > 0) {

@@ -124,22 +124,50 @@ class RecoveryPlanTest {
                 .contains(unmounted + " has no shard directory", doubt, "'--lost disk-3'")
                 .doesNotContain("Plan: ");
         assertThat(unconfirmed(directory, first, second, "--lost=disk-3,disk-4"))
-                .contains("--lost disk-4: the backup names no such disk");
-        assertThat(unconfirmed(directory, first, second, "--lost=disk-3"))
-                .contains(
-                        "Plan: do without the unread shards of disk-3",
-                        "1 step ",
-                        "2 disks were read");
+                .contains("--lost disk-4: the backup names no such disk")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, first, second, "--lost=disk-3", "--disk-count=3"))
+                .contains("Plan: do without the unread shards of disk-3", "1 step ");
         assertThat(unconfirmed(directory, first, second, "--accept-loss"))
                 .contains("Plan: ", "1 step ", "caution: " + doubt);
 
         Path third = writeDisk(directory, "disk-3", files);
-        assertThat(unconfirmed(directory, directory))
-                .contains("Plan: ", "2 steps ", "3 disks were read")
-                .doesNotContain("not read", "skipped");
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .contains("Plan: ", "2 steps ")
+                .doesNotContain("caution", "skipped");
 
         Files.writeString(third.resolve("disk-id"), "disk-3\nown\nown\nother\n");
         assertThat(unconfirmed(directory, directory)).contains(doubt).doesNotContain("Plan: ");
+    }
+
+    @Test
+    void aDiskThatJoinedAfterTheRecoveryPointIsMissed(@TempDir Path directory) throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        SampleExport steps = new SampleExport(files.under(STEPS));
+        var _ = steps.add(1, true, List.of(clusterMap()));
+        Path listed = Files.createDirectory(directory.resolve("listed"));
+        for (String id : List.of("disk-1", "disk-2", "disk-3")) {
+            Files.move(writeDisk(directory, id, files), listed.resolve(id));
+        }
+        var _ = steps.add(2, true, List.of());
+        Path joined = writeDisk(directory, "disk-4", files);
+
+        assertThat(unconfirmed(directory, listed))
+                .contains("--disk-count")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, listed, "--disk-count=4"))
+                .contains("the cluster had 4 disks, but 3 were read")
+                .doesNotContain("Plan: ");
+        assertThat(
+                        unconfirmed(
+                                directory,
+                                listed,
+                                "--disk-count=4",
+                                "--lost=disk-4",
+                                "--accept-loss"))
+                .contains("Plan: ", "1 step ");
+        assertThat(unconfirmed(directory, listed, joined, "--disk-count=4"))
+                .contains("Plan: ", "2 steps ");
     }
 
     /** The other shards of the later steps are on disks that the first step does not name. */
@@ -152,10 +180,12 @@ class RecoveryPlanTest {
         }
 
         writeOneShard(directory, "disk-1", 2);
-        assertThat(unconfirmed(directory, directory)).as("an unfinished write").contains("Plan: ");
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .as("an unfinished write")
+                .contains("Plan: ");
 
         writeOneShard(directory, "disk-2", 7);
-        assertThat(unconfirmed(directory, directory))
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
                 .contains("later steps have too few shards", "--accept-loss")
                 .doesNotContain("Plan: ");
         assertThat(unconfirmed(directory, directory, "--accept-loss")).contains("Plan: ");

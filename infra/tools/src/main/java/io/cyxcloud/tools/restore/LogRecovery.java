@@ -26,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -91,8 +93,24 @@ public final class LogRecovery {
      *
      * @param known those of the servers' roster; none with separate roles
      * @param excused those that need not be read, because they are given up or hold no shards
+     * @param count the number of disks according to the operator; 0 if not stated
      */
-    public record Members(Set<DiskId> known, Set<DiskId> excused) {}
+    public record Members(Set<DiskId> known, Set<DiskId> excused, int count) {
+        /** Takes whether each disk of the servers' roster can hold a part of the backup. */
+        public static Members ofRoster(Map<DiskId, Boolean> holders) {
+            Set<DiskId> excused = new HashSet<>(holders.keySet());
+            excused.removeIf(holders::get);
+            return new Members(holders.keySet(), excused, 0);
+        }
+
+        public static Members ofSeparateRoles(Set<DiskId> lost, int count) {
+            return new Members(Set.of(), lost, count);
+        }
+
+        public boolean hasRoster() {
+            return !known.isEmpty();
+        }
+    }
 
     private final LogRestore restore;
     private final List<BackupStore> backups;
@@ -253,11 +271,10 @@ public final class LogRecovery {
 
     private void requireLossesAccepted() {
         if (!acceptsLoss && !losses.isEmpty()) {
-            throw new OperatorException(
-                    "%s. Nothing was changed. Use --accept-loss to restore up to %s"
-                            .formatted(
-                                    describeLosses(),
-                                    Instant.ofEpochMilli(plan.recoveryPointMs())));
+            throw refusal(
+                    describeLosses(),
+                    "Use --accept-loss to restore up to "
+                            + Instant.ofEpochMilli(plan.recoveryPointMs()));
         }
     }
 
@@ -320,7 +337,9 @@ public final class LogRecovery {
         }
         for (DiskId disk : members.excused()) {
             if (!members.known().contains(disk) && map.disk(disk).isEmpty()) {
-                throw new OperatorException("--lost " + disk + ": the backup names no such disk");
+                acceptLoss(
+                        "--lost " + disk + ": the backup names no such disk",
+                        "Check its id, unless it joined after the recovery point");
             }
         }
         unread.removeAll(read);
@@ -333,20 +352,38 @@ public final class LogRecovery {
                     "Mount or start what is missing, and list it too. If that is gone for good, add '--lost %s'"
                             .formatted(names));
         }
-        if (members.known().isEmpty()) {
-            cautions.add(
-                    "%s read completely. Check that no other joined after the recovery point, because it may have a later backup"
-                            .formatted(Plural.of(read.size(), "disk was", "disks were")));
+        if (!members.hasRoster()) {
+            checkCount(read, members);
+        }
+    }
+
+    /** Only the operator knows of a disk that joined after the recovery point. */
+    private void checkCount(Set<DiskId> read, Members members) {
+        Set<DiskId> counted = new HashSet<>(read);
+        counted.addAll(members.excused());
+        if (members.count() == 0) {
+            acceptLoss(
+                    "a disk that joined after the recovery point may have a later backup",
+                    "State how many disks the cluster had, including lost ones, with --disk-count");
+        } else if (members.count() != counted.size()) {
+            acceptLoss(
+                    "the cluster had %s, but %s read completely or given up"
+                            .formatted(
+                                    Plural.of(members.count(), "disk"),
+                                    Plural.of(counted.size(), "was", "were")),
+                    "List exactly the cluster's disks, and name those that are gone for good with --lost");
         }
     }
 
     private void acceptLoss(String doubt, String advice) {
         if (!acceptsLoss) {
-            throw new OperatorException(
-                    "%s. Nothing was changed. %s. Use --accept-loss to continue anyway"
-                            .formatted(doubt, advice));
+            throw refusal(doubt, advice + ". Use --accept-loss to continue anyway");
         }
         cautions.add(doubt);
+    }
+
+    private static OperatorException refusal(String reason, String advice) {
+        return new OperatorException(reason + ". Nothing was changed. " + advice);
     }
 
     private Optional<DiskBackup> onDisks() {
