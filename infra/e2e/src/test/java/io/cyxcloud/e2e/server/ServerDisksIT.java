@@ -59,8 +59,7 @@ class ServerDisksIT {
             machine.start("--bucket", ServerCluster.BUCKET);
             cluster.admit(machine);
             var _ = cluster.awaitRound("restart");
-            await().atMost(TestServer.WAIT_MAX)
-                    .untilAsserted(() -> assertThat(server.output("status")).contains("RS(2,2)"));
+            server.awaitStatus("RS(2,2)");
             cluster.finish();
         }
     }

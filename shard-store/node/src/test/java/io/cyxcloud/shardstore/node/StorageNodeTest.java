@@ -745,6 +745,22 @@ final class StorageNodeTest {
         start();
         assertThat(NodeIdentity.completeOwners(directories)).containsExactly(ID);
         assertThat(NodeIdentity.completeOwners(former)).isEmpty();
+
+        node.close();
+        directories = former.subList(0, 1);
+        start();
+        assertThat(NodeIdentity.completeOwners(directories)).containsExactly(ID);
+    }
+
+    @Test
+    void aDirectoryCountsOnceAndAnUnreadableOneIsMissed() throws IOException {
+        Path first = directory.resolve("first");
+        List<Path> both = List.of(first, directory.resolve("second"));
+        NodeIdentity.claim(both, ID);
+        assertThat(NodeIdentity.completeOwners(List.of(first, first))).isEmpty();
+
+        NodeIdentity.claim(List.of(first, Files.createFile(directory.resolve("broken"))), ID);
+        assertThat(NodeIdentity.completeOwners(both)).isEmpty();
     }
 
     @Test
