@@ -56,12 +56,11 @@ def migration_checks(work):
             check("snapshots: the resumed restore finishes", moving.finish_restore)
         with Store(boto3, "minio", work) as source:
             check("migration: generated policies decide as in MinIO", PolicyComparison(FromMinio(source, target)).run)
-        with Store(boto3, "seaweedfs", work) as source:
-            source.launch()  # It takes a while to elect itself.
-            mc_admin_checks(program("mc"), target.endpoint, ROOT, SECRET)
-            replication_checks(boto3, target, work)
-            check("migration: SeaweedFS", FromSeaweed(source, target).copy)
+        mc_admin_checks(program("mc"), target.endpoint, ROOT, SECRET)
+        replication_checks(boto3, target, work)
         if LONG:
+            with Store(boto3, "seaweedfs", work) as source:
+                check("migration: SeaweedFS", FromSeaweed(source, target).copy)
             with Store(boto3, "minio", work) as source:
                 check("migration: at least as fast as rclone", FromMinio(source, target).speed)
         target.kill()
@@ -448,7 +447,7 @@ class FromSeaweed(Migration):
         keys = ["file", "file/below", "d.0", "d-0", "a b+c%d&ü"]
         for key in keys:
             eventually(lambda: self.put("weed", key))
-        below = {f"d/{i}": 10 for i in range(1005 if LONG else 12)}  # A page has 1,000 keys.
+        below = {f"d/{i}": 10 for i in range(1005)}  # A page has 1,000 keys.
         self.put_all("weed", below)
         self.fill_versions("weed-versions")
         rule = {"AllowedOrigins": ["https://example.com"], "AllowedMethods": ["GET"], "MaxAgeSeconds": 60}

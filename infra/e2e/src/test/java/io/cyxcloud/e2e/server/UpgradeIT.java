@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades to {@link NextRelease} from this build, or from the launcher in upgrade.from. */
 @Tag("faults")
+@Tag("long")
 class UpgradeIT {
     /** The default of the AWS SDK for Java. */
     private static final int SDK_ATTEMPTS = 4;
@@ -71,7 +72,6 @@ class UpgradeIT {
     }
 
     @Test
-    @Tag("long")
     void serversUnderLoadUpgradeRollBackAndFinalize() throws Exception {
         Path next = NextRelease.install(directory.resolve("next"));
         try (ServerCluster cluster = new ServerCluster(directory)) {
