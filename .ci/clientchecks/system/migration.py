@@ -54,8 +54,10 @@ def migration_checks(work):
             check("migration: differences are found, and only they are copied", moving.differences)
             check("migration: MinIO's keys work, with their restrictions", moving.identities)
             check("snapshots: the resumed restore finishes", moving.finish_restore)
-        with Store(boto3, "minio", work) as source:
-            check("migration: generated policies decide as in MinIO", PolicyComparison(FromMinio(source, target)).run)
+        if LONG:
+            with Store(boto3, "minio", work) as source:
+                comparison = PolicyComparison(FromMinio(source, target))
+                check("migration: generated policies decide as in MinIO", comparison.run)
         mc_admin_checks(program("mc"), target.endpoint, ROOT, SECRET)
         replication_checks(boto3, target, work)
         if LONG:

@@ -18,11 +18,11 @@ import urllib.parse
 import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
-from clientchecks.harness import LONG, require, write
+from clientchecks.harness import require, write
 from clientchecks.system.stores import ROOT, SECRET, eventually
 
-USERS, PUBLIC_BUCKETS, REQUESTS_PER_CALLER = (120, 8, 45) if LONG else (12, 1, 22)
-DECISIONS_MIN = 5000 if LONG else 300
+USERS, PUBLIC_BUCKETS, REQUESTS_PER_CALLER = 120, 8, 45
+DECISIONS_MIN = 5000
 DIFFERENCES_SHOWN_MAX = 5
 BUCKETS = ["pol-a", "pol-logs"]
 TENANT = "pol-last"  # a user and its bucket, which no imported policy may reach

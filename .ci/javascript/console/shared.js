@@ -9,7 +9,7 @@ const loading = new Promise(resolve => (loaded = resolve));
 test('all test files load', () => loading);
 
 // These hold the guarantees about permissions and stored content.
-const QUICK = ['browsing', 'identity', 'objects', 'security'].map(name => `${name}.test.js`);
+const QUICK = ['identity', 'objects', 'security'].map(name => `${name}.test.js`);
 const all = readdirSync(new URL('.', import.meta.url)).filter(
   file => file.endsWith('.test.js') && file !== 'server.test.js',
 );

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * according to both the log and their own indexes.
  */
 @Tag("faults")
+@Tag("long")
 class GarbageCollectionIT {
     private static final int SIZE = 300_000;
     private static final Duration COLLECTION_TIMEOUT = Duration.ofMinutes(2);
