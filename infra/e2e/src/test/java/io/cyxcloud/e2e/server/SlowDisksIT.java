@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the device flushes of a server on four disks that flush as slowly as hard disks. */
 @Tag("faults")
+@Tag("alone") // A slower PUT overlaps more background flushes.
 class SlowDisksIT {
     private static final int FLUSH_MS = 8;
     private static final int PUT_COUNT = 101;
