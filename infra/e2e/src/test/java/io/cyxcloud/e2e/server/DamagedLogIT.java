@@ -43,19 +43,6 @@ class DamagedLogIT {
     private static final String BUCKET = "damaged";
 
     @Test
-    void aServerDoesNotStartOnAnUnfinishedRecovery(@TempDir Path directory) throws Exception {
-        try (var server = new TestServer(directory.resolve("m1"))) {
-            server.addDisks(1);
-            server.start(server.loopbackOptions());
-            server.awaitReady();
-            server.kill();
-
-            assertNoStartAfterAnAbandonedRecovery(server, server.loopbackOptions());
-        }
-    }
-
-    @Test
-    @Tag("long")
     void recoveryKeepsTheWritesAfterTheBackup(@TempDir Path directory) throws Exception {
         try (var server = new TestServer(directory.resolve("m1"));
                 var objects = server.client(BUCKET)) {
@@ -84,7 +71,17 @@ class DamagedLogIT {
             await().atMost(TestServer.WAIT_MAX)
                     .until(server::output, output -> output.contains("cyxcloud recover --damaged"));
             server.kill();
-            assertNoStartAfterAnAbandonedRecovery(server, options);
+            abandonRecovery(disk, TestPorts.next());
+            server.start(options);
+            assertThat(server.awaitExitCode()).isNotZero();
+            assertThat(server.output()).contains("has not finished", "cyxcloud recover --damaged");
+            List<String> resuming = new ArrayList<>(options);
+            resuming.addAll(List.of("--resume=m1-d1", "--accept-loss"));
+            server.start(resuming);
+            assertThat(server.awaitExitCode()).isNotZero();
+            assertThat(server.output())
+                    .contains("has not finished")
+                    .doesNotContain("cannot resume");
 
             TestServer.Result recovery =
                     server.run("recover", "--yes", "--damaged", disk.toString());
@@ -153,19 +150,6 @@ class DamagedLogIT {
             var _ = cluster.awaitHealthy(3);
             cluster.finish();
         }
-    }
-
-    private static void assertNoStartAfterAnAbandonedRecovery(
-            TestServer server, List<String> options) throws Exception {
-        abandonRecovery(server.disks().getFirst(), TestPorts.next());
-        server.start(options);
-        assertThat(server.awaitExitCode()).isNotZero();
-        assertThat(server.output()).contains("has not finished", "cyxcloud recover --damaged");
-        List<String> resuming = new ArrayList<>(options);
-        resuming.addAll(List.of("--resume=m1-d1", "--accept-loss"));
-        server.start(resuming);
-        assertThat(server.awaitExitCode()).isNotZero();
-        assertThat(server.output()).contains("has not finished").doesNotContain("cannot resume");
     }
 
     /**

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 
 /** Raises the partition count of servers with default settings, under the harness's load. */
 @Tag("faults")
-@Tag("long")
+@Tag("alone")
 @SuppressWarnings("NullAway.Init") // the test sets the fields
 class PartitionGrowthIT {
     private static final String VERSIONED = "versioned";
@@ -72,6 +72,7 @@ class PartitionGrowthIT {
     }
 
     @Test
+    @Tag("long")
     void anotherMachineFinishesAGrowthWhileWritesWait() throws Exception {
         start("3x2");
         grow(2);
@@ -89,6 +90,7 @@ class PartitionGrowthIT {
     }
 
     @Test
+    @Tag("long")
     void aLogThatIsRestoredDuringAGrowthFinishesIt() throws Exception {
         start("1x4");
         run("log", "checkpoint", "--truncate");
