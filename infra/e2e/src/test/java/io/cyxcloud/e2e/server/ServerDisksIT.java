@@ -59,7 +59,8 @@ class ServerDisksIT {
             machine.start("--bucket", ServerCluster.BUCKET);
             cluster.admit(machine);
             var _ = cluster.awaitRound("restart");
-            server.awaitStatus("RS(2,2)");
+            await().atMost(TestServer.WAIT_MAX)
+                    .untilAsserted(() -> assertThat(server.output("status")).contains("RS(2,2)"));
             cluster.finish();
         }
     }
