@@ -35,6 +35,8 @@ import io.cyxcloud.testkit.cluster.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +114,7 @@ class RecoveryPlanTest {
     @Test
     void anUnreadDiskIsRefusedUntilItIsGivenUp(@TempDir Path directory) throws Exception {
         BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
-        SampleExport steps = new SampleExport(files.under(STEPS));
+        SampleExport steps = new SampleExport(files.under(STEPS), Instant.now());
         var _ = steps.add(1, true, List.of(clusterMap()));
         Path first = writeDisk(directory, "disk-1", files);
         Path second = writeDisk(directory, "disk-2", files);
@@ -192,6 +194,19 @@ class RecoveryPlanTest {
         assertThat(unconfirmed(directory, directory.resolve("disk-2")))
                 .as("the likely cause comes first")
                 .contains("'--lost disk-1,disk-3'");
+    }
+
+    @Test
+    void aPlanFromOldCopiesOfTheDisksStatesTheirAge(@TempDir Path directory) throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        Instant copied = Instant.now().minus(Duration.ofDays(9).plusHours(12));
+        var _ = new SampleExport(files.under(STEPS), copied).add(1, true, List.of(clusterMap()));
+        for (String id : List.of("disk-1", "disk-2", "disk-3")) {
+            var _ = writeDisk(directory, id, files);
+        }
+
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .contains("caution: the recovery point is 9 days old", "former drives");
     }
 
     @Test

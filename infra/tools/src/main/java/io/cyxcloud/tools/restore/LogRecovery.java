@@ -24,6 +24,7 @@ import io.cyxcloud.runtime.log.ClusterRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,6 +112,8 @@ public final class LogRecovery {
             return !known.isEmpty();
         }
     }
+
+    private static final Duration USUAL_AGE_MAX = Duration.ofHours(1);
 
     private final LogRestore restore;
     private final List<BackupStore> backups;
@@ -307,6 +310,16 @@ public final class LogRecovery {
     }
 
     private void findCautions() throws IOException {
+        // Old copies of the disks cannot be told from a cluster that was idle or stopped since.
+        Duration age = Duration.ofMillis(System.currentTimeMillis() - plan.recoveryPointMs());
+        if (plan.recoveryPointMs() > 0 && age.compareTo(USUAL_AGE_MAX) > 0) {
+            cautions.add(
+                    "the recovery point is %s old. If the cluster has changed since, check that you have listed its current disks, and no old copies or former drives"
+                            .formatted(
+                                    age.toDays() < 2
+                                            ? Plural.of(age.toHours(), "hour")
+                                            : Plural.of(age.toDays(), "day")));
+        }
         if (onDisks().isEmpty()) {
             cautions.add(
                     "the backup on the disks was not read, and may be later. The recovered cluster deletes it. To compare the two, list the disks too");

@@ -11,6 +11,7 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.log.StateRow;
 import io.cyxcloud.runtime.format.DataFormat;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,15 @@ public final class SampleExport {
 
     private final BackupStore archive;
     private final ManifestChain chain;
+    private final long originMs;
 
     public SampleExport(BackupStore archive) {
+        this(archive, Instant.EPOCH);
+    }
+
+    /** Step n is dated n milliseconds after the origin. */
+    public SampleExport(BackupStore archive, Instant origin) {
+        this.originMs = origin.toEpochMilli();
         this.archive = archive;
         this.chain = new ManifestChain(archive);
     }
@@ -40,7 +48,7 @@ public final class SampleExport {
                         DataFormat.LOG.version(),
                         number,
                         before == null ? "" : before.digest(),
-                        number,
+                        originMs + number,
                         "cluster",
                         consistent,
                         StepManifest.recordsName(number, digest),
