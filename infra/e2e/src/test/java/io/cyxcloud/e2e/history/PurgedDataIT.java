@@ -279,7 +279,7 @@ class PurgedDataIT {
         Path away = Files.move(old.root(), directory.resolve("replaced"));
         await().atMost(TIMEOUT).until(() -> cyxcloud("machine").contains("replaced"));
         cluster.awaitHealthy(4);
-        // The state stores were on that disk, and their rebuild can outlast a command's timeout.
+        // That disk may have held the state stores, and a command gives up during their rebuild.
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> storedBody("late"), _ -> true);
 
         cyxcloud("object", "purge", BUCKET, "late", "--yes", "--now");

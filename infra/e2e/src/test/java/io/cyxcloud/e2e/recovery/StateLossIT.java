@@ -33,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +60,8 @@ class StateLossIT {
         Path data = directory.resolve("data");
         Map<String, Integer> written = new LinkedHashMap<>();
         List<String> before;
-        try (MachineCluster cluster = MachineCluster.start(data, 2, projection);
+        MachineCluster cluster = MachineCluster.start(data, 2, projection);
+        try (cluster;
                 TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             objects.createBucket();
             String digestsThen = "";
@@ -94,9 +96,8 @@ class StateLossIT {
             before = objects.keys();
         }
         assertThat(before).containsExactlyInAnyOrderElementsOf(written.keySet());
-        assertThat(data.resolve("d2/state")).isNotEmptyDirectory();
-        DirectoryTree.delete(data.resolve("d2/state"));
-        try (MachineCluster cluster = MachineCluster.start(data, 2, projection);
+        startWithoutState(cluster, data.resolve("d2/state"));
+        try (cluster;
                 TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             assertThat(objects.keys()).isEqualTo(before);
             written.forEach((key, size) ->
@@ -112,6 +113,30 @@ class StateLossIT {
             new ProjectionScenario(cluster).breakTables();
             objects.put("without the projection", 70_000);
         }
+    }
+
+    /** A file in the place of the object store delays its rebuild, and thereby the readiness. */
+    private static void startWithoutState(MachineCluster cluster, Path state) throws Exception {
+        Path objectStore;
+        try (Stream<Path> tree = Files.walk(state)) {
+            objectStore =
+                    tree.filter(one -> one.endsWith("stores/objects-0")).findAny().orElseThrow();
+        }
+        DirectoryTree.delete(state);
+        Files.createDirectories(objectStore.getParent());
+        Files.createFile(objectStore);
+        FutureTask<Boolean> start =
+                new FutureTask<>(() -> {
+                    cluster.start();
+                    return true;
+                });
+        Thread.ofPlatform().start(start);
+        Awaitility.await("the report of the rebuild")
+                .atMost(TestServer.WAIT_MAX)
+                .failFast("ready without its objects", start::isDone)
+                .until(() -> cluster.reports().toString().contains("being rebuilt"));
+        Files.delete(objectStore);
+        var _ = start.get();
     }
 
     /** Runs a checkpoint leader only now, because its files would change the digests above. */

@@ -294,6 +294,11 @@ public final class ProcessContext implements AutoCloseable {
                                 client.chunkPartitions());
     }
 
+    /** Waits, and fails, as {@link StateCounts#awaitCaughtUp} does. */
+    public void awaitMetadataCaughtUp(Duration timeout) {
+        new StateCounts(route(config), timeout).awaitCaughtUp();
+    }
+
     /** Returns the chunk counts of all partitions. Fails as a call of {@link Metadata} does. */
     public List<ChunkCountsResponse> chunkCounts() {
         Metadata client = metadata(config);

@@ -56,6 +56,7 @@ import org.slf4j.LoggerFactory;
 final class MachineRoles implements DiskSet.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineRoles.class);
     private static final Duration UNWRITABLE_CHECK_PERIOD = Duration.ofMillis(500);
+    private static final Duration PARTITIONS_CHECK_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STOP_STAGE_TIMEOUT = Duration.ofSeconds(7);
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(8);
     private static final Duration STATE_MOVE_TIMEOUT = Duration.ofSeconds(20);
@@ -290,8 +291,25 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                             .or(() ->
                                     keeper(RoleKind.CONSOLE).isRunning()
                                             ? Optional.empty()
-                                            : Optional.of("the console is starting"));
+                                            : Optional.of("the console is starting"))
+                            .or(this::partitionsPending);
                 });
+    }
+
+    /**
+     * The gateway probes only the bucket partition, and the others can take far longer to rebuild.
+     * A log that has lost records waits for the operator instead.
+     */
+    private Optional<String> partitionsPending() {
+        try {
+            if (context.integrity().isIntact()) {
+                context.awaitMetadataCaughtUp(PARTITIONS_CHECK_TIMEOUT);
+            }
+            return Optional.empty();
+        } catch (MetadataUnavailableException | LogUnavailableException | KafkaException e) {
+            LOG.debug("not ready: {}", e.getMessage());
+            return Optional.of("some metadata partitions are being rebuilt or are catching up");
+        }
     }
 
     /** Waits up to 20 s until the state stores are closed, or open on a disk that works. */

@@ -5,6 +5,7 @@ import io.cyxcloud.events.job.JobRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.DiskInfo;
+import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.api.MetadataRoute;
 import io.cyxcloud.placement.api.QueryEndpoint;
@@ -13,6 +14,7 @@ import io.cyxcloud.placement.api.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBacklog;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindChunkCounts;
+import io.cyxcloud.placement.api.query.MetadataQuery.FindChunks;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindDueKeyCount;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindJobs;
 import io.cyxcloud.placement.api.query.MetadataQuery.FindLayout;
@@ -22,6 +24,7 @@ import io.cyxcloud.placement.api.query.MetadataResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.AlertsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.placement.api.query.MetadataResponse.ChunksResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.JobsResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.LayoutResponse;
 import io.cyxcloud.placement.api.query.MetadataResponse.StoredSizeResponse;
@@ -35,6 +38,7 @@ import io.cyxcloud.placement.client.routing.RetryingQueryClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -143,6 +147,26 @@ public final class StateCounts implements AutoCloseable {
     public LayoutRow layout() {
         return client.query(new FindLayout(0), LayoutResponse.class, Deadline.in(deadline))
                 .layout();
+    }
+
+    /**
+     * Waits until every partition in use is open, and those of objects and chunks have applied
+     * their input. Fails as {@link #objects} does.
+     */
+    public void awaitCaughtUp() {
+        int count = layout().count();
+        var _ = alerts(count, count);
+        var _ = queryAllPartitions(count, FindLayout::new, LayoutResponse.class);
+        var _ =
+                queryAllPartitions(
+                        count,
+                        partition ->
+                                new FindChunks(
+                                        partition,
+                                        StreamId.pinned(new UUID(0, partition), count),
+                                        0,
+                                        1),
+                        ChunksResponse.class);
     }
 
     /** Returns the rows that a growth has copied or pruned in its current phase. */

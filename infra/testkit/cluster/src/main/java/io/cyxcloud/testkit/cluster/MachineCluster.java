@@ -37,6 +37,7 @@ public final class MachineCluster extends TestCluster {
     private final int s3Port = TestPorts.next();
     private final int metricsPort = TestPorts.next();
     private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final List<String> reports = new CopyOnWriteArrayList<>();
     private CloseableStack parts = new CloseableStack();
 
     private MachineCluster(Path directory, int diskCount, String... overrides) throws IOException {
@@ -67,13 +68,14 @@ public final class MachineCluster extends TestCluster {
     /** Starts the server after {@link #close}, on the same ports. */
     public void start() throws Exception {
         parts = new CloseableStack();
+        reports.clear();
         ConfigLoader own = settings.copy().setIfAbsent("metrics.port", String.valueOf(metricsPort));
         try {
             if (DevContainer.isEnabled()) {
                 parts.add(DevContainer.start(directory(), disks.size(), own));
             } else {
                 Machine machine =
-                        Machine.open(MachineOptions.of(own, disks), LOG::info, this::onFailure);
+                        Machine.open(MachineOptions.of(own, disks), this::report, this::onFailure);
                 var _ =
                         parts.<AutoCloseable>add(
                                 () -> DirectoryTree.delete(machine.runDirectory().root()));
@@ -165,6 +167,16 @@ public final class MachineCluster extends TestCluster {
         parts.close();
         failures.clear();
         assertThat(fatal).as("fatal errors of the server").isEmpty();
+    }
+
+    /** Returns what the server has told the operator since it was last started. Thread-safe. */
+    public List<String> reports() {
+        return List.copyOf(reports);
+    }
+
+    private void report(String line) {
+        LOG.info(line);
+        reports.add(line);
     }
 
     private void onFailure(String reason) {
