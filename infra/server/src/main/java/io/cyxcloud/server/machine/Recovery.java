@@ -51,9 +51,16 @@ public final class Recovery {
      * @throws OperatorException if a replica of the log may still exist
      */
     Roster declare(Roster own, RosterCopies copies) {
+        Map<DiskName, Disk> byName = new HashMap<>();
         for (Disk disk : listed) {
             if (!disk.label().machine().cluster().equals(own.cluster())) {
                 throw refuse(disk + " belongs to another cluster");
+            }
+            Disk twin = byName.put(disk.name(), disk);
+            if (twin != null) {
+                throw refuse(
+                        "%s and %s are both disk %s. List it once, and no copy of it"
+                                .formatted(twin.root(), disk.root(), disk.name()));
             }
         }
         Roster roster =

@@ -90,6 +90,18 @@ class RecoveryTest {
     }
 
     @Test
+    void aDiskAndItsCopyAreRefused() throws IOException {
+        Disk original = disks.getLast();
+        List<Disk> listed = List.of(original, new Disk(home.resolve("copy"), original.label()));
+        try (MachineFiles files = TestFiles.open(home, "a", "b", "c")) {
+            assertThatThrownBy(() ->
+                            new Recovery(listed, List.of(), true)
+                                    .declare(files.roster().current(), files.disks().rosters()))
+                    .hasMessageContaining("are both disk m1-d3");
+        }
+    }
+
+    @Test
     void damagedReplicasAreSetAside() throws IOException {
         try (MachineFiles files = TestFiles.open(home, "a", "b", "c")) {
             files.roster()
