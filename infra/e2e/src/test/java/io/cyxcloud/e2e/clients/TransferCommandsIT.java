@@ -82,7 +82,7 @@ class TransferCommandsIT {
         assertThat(cli("mirror", "--delete", "--dry-run", back.toString(), remote).lines())
                 .containsExactly("copy a b/new", "delete large");
         assertThat(cli("mirror", "--delete", back.toString(), remote))
-                .contains("1 of 1 file copied", "2 unchanged, 1 deleted");
+                .contains("1 of 1 file copied", "deleting 1 object from", "2 unchanged, 1 deleted");
         assertThat(cli("cp", "-r", remote, BUCKET + "/again")).contains("3 of 3 files copied");
 
         copyDirect(back, remote);

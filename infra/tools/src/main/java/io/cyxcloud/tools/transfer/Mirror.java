@@ -1,6 +1,7 @@
 package io.cyxcloud.tools.transfer;
 
 import io.cyxcloud.events.thread.ParallelKeys;
+import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.jobs.copy.ContentMatch;
 import io.cyxcloud.jobs.copy.FileCopier;
 import io.cyxcloud.jobs.copy.FileStamp;
@@ -237,6 +238,16 @@ public final class Mirror {
         copied.forEach(one -> matches.put(one, one.name()));
         if (copied.size() < copies.size()) {
             return false;
+        }
+        if (!remaining.isEmpty()) {
+            progress.close(); // A full bar would suggest that the run has finished.
+            progress.printLine(
+                    "deleting %s from %s"
+                            .formatted(
+                                    Plural.of(
+                                            remaining.size(),
+                                            target instanceof Local ? "file" : "object"),
+                                    target));
         }
         transfers.delete(target, remaining);
         transfers.requireIntact(source, target, matches);
