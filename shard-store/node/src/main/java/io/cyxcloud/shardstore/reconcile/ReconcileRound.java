@@ -53,6 +53,12 @@ final class ReconcileRound {
     private static final int RECHECK_BATCH_SIZE = 500;
     private static final int THROTTLE_BATCH_SIZE = 1_000;
 
+    /**
+     * A recheck takes two round trips. Once this many have found a loss, the batch's other absent
+     * shards are published together.
+     */
+    private static final int CONFIRMED_LOSSES_MAX = 16;
+
     /** A scan of this many shards takes about as long as a comparison with held events. */
     private static final int SCANNED_BEFORE_HOLD = 1 << 14;
 
@@ -220,7 +226,8 @@ final class ReconcileRound {
         List<ShardId> absent = new ArrayList<>();
         for (ShardPair candidate : candidates) {
             ShardId shard = candidate.shard();
-            if (isMassLoss && candidate.onDisk() == null) {
+            if ((isMassLoss || missingPublished - missingBefore >= CONFIRMED_LOSSES_MAX)
+                    && candidate.onDisk() == null) {
                 absent.add(shard);
                 continue;
             }

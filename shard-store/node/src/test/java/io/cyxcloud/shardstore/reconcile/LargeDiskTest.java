@@ -66,12 +66,12 @@ final class LargeDiskTest implements LocalShards, MetadataInventory.Source, Shar
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, COUNT})
+    @ValueSource(ints = {1, 400, COUNT})
     void anyLossWaitsOnce(int lostCount) {
         storedCount -= lostCount;
         assertThat(reportLost()).isEqualTo(lostCount);
         assertThat(waits).containsOnlyOnce(LIMITS.settleTime());
-        assertThat(queryCount).isLessThan(600);
+        assertThat(queryCount).isLessThan(120);
     }
 
     @ParameterizedTest
