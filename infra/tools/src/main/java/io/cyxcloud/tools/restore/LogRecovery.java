@@ -310,7 +310,7 @@ public final class LogRecovery {
     }
 
     private void findCautions() throws IOException {
-        // Old copies of the disks cannot be told from a cluster that was idle or stopped since.
+        // Old copies of the disks look like a cluster that has been idle or stopped since.
         Duration age = Duration.ofMillis(System.currentTimeMillis() - plan.recoveryPointMs());
         if (plan.recoveryPointMs() > 0 && age.compareTo(USUAL_AGE_MAX) > 0) {
             cautions.add(

@@ -169,7 +169,7 @@ public final class MachineCluster extends TestCluster {
         assertThat(fatal).as("fatal errors of the server").isEmpty();
     }
 
-    /** Returns what the server has told the operator since it was last started. Thread-safe. */
+    /** Returns the server's messages to the operator since its last start. Thread-safe. */
     public List<String> reports() {
         return List.copyOf(reports);
     }
