@@ -67,7 +67,7 @@ public final class ArchiveEndpoint {
                     .name("archive-read")
                     .start(() -> {
                         var reply = read(query, isBaseline);
-                        context.runOnContext(_ -> send(request.response(), reply));
+                        QueryServer.respond(context, () -> send(request.response(), reply));
                     });
         }
     }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -260,14 +261,25 @@ public final class QueryServer implements AutoCloseable {
 
     private static void send(Context context, HttpServerRequest request, byte[] response) {
         Buffer bytes = Buffer.buffer(response);
-        context.runOnContext(_ -> {
-            if (!request.response().closed()) {
-                var _ =
-                        request.response()
-                                .putHeader("content-type", QueryProtocol.CONTENT_TYPE)
-                                .end(bytes);
-            }
-        });
+        respond(
+                context,
+                () -> {
+                    if (!request.response().closed()) {
+                        var _ =
+                                request.response()
+                                        .putHeader("content-type", QueryProtocol.CONTENT_TYPE)
+                                        .end(bytes);
+                    }
+                });
+    }
+
+    /** Writes a response on its event loop, unless the server has stopped since the request. */
+    static void respond(Context context, Runnable write) {
+        try {
+            context.runOnContext(_ -> write.run());
+        } catch (RejectedExecutionException _) {
+            // The connection is closed, so the client tries another instance.
+        }
     }
 
     private static void reject(HttpServerRequest request, int status) {
