@@ -3,6 +3,7 @@ package io.cyxcloud.e2e.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.e2e.support.BlockedStore;
 import io.cyxcloud.e2e.support.VerifyRunner;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.value.RulesRange;
@@ -21,11 +22,16 @@ import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,7 +171,9 @@ class SeparateRolesIT {
             throws Exception {
         cluster.stop("metadata");
         cluster.stop("dc2-n1");
+        Path obstacle = BlockedStore.create(cluster.directory().resolve("state/metadata"));
         var survivors = List.of(cluster.startProcess("metadata"), cluster.startProcess("dc2-n1"));
+        assertWriteProbeAwaitsObjects(cluster, obstacle);
         var _ = Commands.output("log", "export", "--to", export, cluster.option());
         survivors.getFirst().await(() -> cluster.isReady("metadata") && cluster.isReady("dc2-n1"));
         cluster.replaceLog();
@@ -204,6 +212,23 @@ class SeparateRolesIT {
                     .atMost(TestServer.WAIT_MAX)
                     .ignoreExceptions()
                     .until(() -> context.metadata(config).bucket(BUCKET).isPresent());
+        }
+    }
+
+    private static void assertWriteProbeAwaitsObjects(SeparateRoles cluster, Path obstacle)
+            throws Exception {
+        ConditionFactory await = Awaitility.await().atMost(TestServer.WAIT_MAX);
+        await.until(() -> probe(cluster, "cluster/read") == 200);
+        assertThat(probe(cluster, "cluster")).isEqualTo(503);
+        Files.delete(obstacle);
+        await.until(() -> probe(cluster, "cluster") == 200);
+    }
+
+    private static int probe(SeparateRoles cluster, String name) throws Exception {
+        var request = HttpRequest.newBuilder(cluster.endpoint().resolve("/minio/health/" + name));
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request.build(), BodyHandlers.discarding()).statusCode();
         }
     }
 

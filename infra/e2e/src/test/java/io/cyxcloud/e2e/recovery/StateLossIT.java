@@ -7,6 +7,7 @@ import io.cyxcloud.backup.checkpoint.CheckpointContext;
 import io.cyxcloud.backup.checkpoint.CheckpointLoop;
 import io.cyxcloud.backup.files.ClusterFiles;
 import io.cyxcloud.cli.CyxCloud;
+import io.cyxcloud.e2e.support.BlockedStore;
 import io.cyxcloud.events.json.Json;
 import io.cyxcloud.events.log.LogReader;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -15,7 +16,6 @@ import io.cyxcloud.placement.server.PlacementService;
 import io.cyxcloud.placement.store.LiveRows;
 import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.context.ProcessContext;
-import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -115,16 +115,8 @@ class StateLossIT {
         }
     }
 
-    /** A file in the place of the object store delays its rebuild, and thereby the readiness. */
     private static void startWithoutState(MachineCluster cluster, Path state) throws Exception {
-        Path objectStore;
-        try (Stream<Path> tree = Files.walk(state)) {
-            objectStore =
-                    tree.filter(one -> one.endsWith("stores/objects-0")).findAny().orElseThrow();
-        }
-        DirectoryTree.delete(state);
-        Files.createDirectories(objectStore.getParent());
-        Files.createFile(objectStore);
+        Path obstacle = BlockedStore.create(state);
         FutureTask<Boolean> start =
                 new FutureTask<>(() -> {
                     cluster.start();
@@ -135,7 +127,7 @@ class StateLossIT {
                 .atMost(TestServer.WAIT_MAX)
                 .failFast("ready without its objects", start::isDone)
                 .until(() -> cluster.reports().toString().contains("being rebuilt"));
-        Files.delete(objectStore);
+        Files.delete(obstacle);
         var _ = start.get();
     }
 

@@ -4,7 +4,6 @@ import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.placement.api.CommandLog;
@@ -280,18 +279,14 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /**
-     * Waits until every metadata partition is served.
+     * Waits until every metadata partition in use is served, even if it is behind.
      *
      * @throws io.cyxcloud.placement.api.MetadataUnavailableException after the timeout
      */
     public void awaitMetadataOwners(Duration timeout) {
         // Not closed, because that would close the shared route.
-        Metadata client = metadata(config);
-        var _ =
-                new StateCounts(route(config), timeout)
-                        .alerts(
-                                commandLog().partitionCount(Topics.OBJECT_COMMANDS),
-                                client.chunkPartitions());
+        int count = metadata(config).objectPartitions();
+        var _ = new StateCounts(route(config), timeout).alerts(count, count);
     }
 
     /** Waits, and fails, as {@link StateCounts#awaitCaughtUp} does. */

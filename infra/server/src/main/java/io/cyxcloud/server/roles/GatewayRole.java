@@ -88,6 +88,8 @@ final class GatewayRole {
     /** An invalid bucket name, looked up to check that the metadata service responds. */
     private static final String PROBE_BUCKET = "-";
 
+    private static final Duration OWNERS_TIMEOUT = Duration.ofSeconds(2);
+
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
 
     /** Longer than a failover of the log. */
@@ -251,7 +253,7 @@ final class GatewayRole {
                                         webIdentities(config.gateway()),
                                         AuditLog.of(context.foregroundLog()),
                                         minio),
-                                probes(config, context.healthChecks(), metadata),
+                                probes(config, context, metadata),
                                 new WriteLimiter(
                                         backpressure::onWrite, gateway.requestsInFlightMax() / 2),
                                 parts.add(
@@ -297,7 +299,9 @@ final class GatewayRole {
                 admission);
     }
 
-    private static Probes probes(CyxConfig config, HealthChecks health, Metadata metadata) {
+    private static Probes probes(CyxConfig config, ProcessContext context, Metadata metadata) {
+        HealthChecks health = context.healthChecks();
+        HealthChecks.Check served = new HealthChecks.Check(() -> ownerProblem(context));
         HealthChecks.Check readable =
                 new HealthChecks.Check(() ->
                         health.problemNow(HealthChecks.NETWORK)
@@ -312,8 +316,20 @@ final class GatewayRole {
                                         .isPresent()
                                 ? CompletableFuture.completedFuture(false)
                                 : health.check(RoleKind.GATEWAY.command())
-                                        .thenApply(Optional::isEmpty),
+                                        .thenCombine(
+                                                served.run(),
+                                                (own, other) -> own.isEmpty() && other.isEmpty()),
                 config.gateway().console());
+    }
+
+    /** Finds a partition that is being rebuilt or has no owner, but not one that is only busy. */
+    private static Optional<String> ownerProblem(ProcessContext context) {
+        try {
+            context.awaitMetadataOwners(OWNERS_TIMEOUT);
+            return Optional.empty();
+        } catch (MetadataUnavailableException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Adds the request id to the MDC of the request's thread when logs are JSON. */
