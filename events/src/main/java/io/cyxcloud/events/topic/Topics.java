@@ -251,7 +251,7 @@ public final class Topics {
     public static final Topic<BindingEvent> LOG_BINDINGS =
             new Topic<>(
                     "cyx.log-bindings",
-                    "whether the log of separate roles began a new cluster or was restored",
+                    "whether the log was restored, or began a new cluster of separate roles",
                     BindingEvent.class,
                     Partitioning.ONE,
                     TopicRetention.FOREVER);

@@ -11,6 +11,7 @@ import io.cyxcloud.admin.keys.KeyNeeds;
 import io.cyxcloud.backup.checkpoint.FoldCommits;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.files.DiskFiles;
+import io.cyxcloud.backup.files.MemoryDisks;
 import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
@@ -32,11 +33,16 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.RedundancyScheme;
+import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.ingest.keys.FileKeyProvider;
+import io.cyxcloud.ingest.keys.KeyRing;
 import io.cyxcloud.machine.disk.Disk;
 import io.cyxcloud.placement.runtime.AggregateKind;
 import io.cyxcloud.runtime.process.DirectoryTree;
 import io.cyxcloud.server.machine.MachineOptions;
+import io.cyxcloud.shardstore.engine.ShardEngine;
+import io.cyxcloud.shardstore.engine.api.EngineConfig;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.testkit.cluster.Commands;
 import io.cyxcloud.testkit.cluster.MachineCluster;
@@ -53,7 +59,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +151,7 @@ class DisasterIT {
         contents.forEach(
                 (key, body) -> assertThat(salvaged.resolve("drill", key)).hasBinaryContent(body));
         assertThat(recover(0, disks, "--yes")).contains("of log 000002-");
-        try (MachineCluster cluster = start(scratch);
+        try (MachineCluster cluster = startWithLaterBackupOn(disks.getLast(), scratch);
                 TestBucketClient objects = new TestBucketClient(cluster, "drill")) {
             assertGrownAndIntact(cluster, objects, contents);
         }
@@ -362,6 +371,35 @@ class DisasterIT {
 
     private static MachineCluster start(Path scratch) throws Exception {
         return MachineCluster.start(scratch.resolve("data"), 4, "log.checkpoints=true");
+    }
+
+    /** Makes a disk differ from the one that was read, as an original differs from an old copy. */
+    private static MachineCluster startWithLaterBackupOn(Disk disk, Path scratch) throws Exception {
+        MemoryDisks shards = new MemoryDisks();
+        KeyRing keys = FileKeyProvider.open(disk.keyFile());
+        StorageClass copies = StorageClass.STANDARD.withScheme(RedundancyScheme.reedSolomon(1, 2));
+        for (int step = 1; step <= 5; step++) {
+            String name = "logs/000002-later/steps/" + StepManifest.manifestName(1_000_000 + step);
+            var _ = shards.write(keys, name, copies, new byte[100]);
+        }
+        try (var engine = ShardEngine.open(disk.shards(), EngineConfig.ofCapacity(1L << 32))) {
+            shards.moveTo(engine);
+        }
+        FutureTask<MachineCluster> start = new FutureTask<>(() -> start(scratch));
+        Thread.ofPlatform().start(start);
+        Matcher refusal =
+                Pattern.compile("has a later backup .* create the file (\\S+)").matcher("");
+        Awaitility.await("the refusal")
+                .atMost(TestServer.WAIT_MAX)
+                .pollInterval(Duration.ofSeconds(1))
+                .failFast("started with the disk", start::isDone)
+                .until(() -> {
+                    StringWriter status = new StringWriter();
+                    var _ = Commands.run(status, "status", "--data=" + scratch.resolve("data"));
+                    return refusal.reset(status.toString()).find();
+                });
+        Files.createFile(Path.of(refusal.group(1)));
+        return start.get();
     }
 
     private static void loseLog(List<Disk> disks) throws IOException {

@@ -29,6 +29,7 @@ import io.cyxcloud.runtime.error.OperatorException;
 import io.cyxcloud.runtime.metrics.HealthChecks;
 import io.cyxcloud.runtime.process.StartupWatch;
 import io.cyxcloud.server.roles.DiskRole;
+import io.cyxcloud.server.roles.LaterBackupGuard;
 import io.cyxcloud.server.roles.RoleKind;
 import java.io.IOException;
 import java.time.Duration;
@@ -339,12 +340,17 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .filter(retirement -> id.equals(retirement.successor()))
                         .findFirst()
                         .map(old -> "%s is replacing %s".formatted(id, old.id())));
+        CyxConfig config = plan.disk(disk);
+        await(() -> {
+            if (context.integrity().generation() > 0) {
+                LaterBackupGuard.recovery(context.kafka())
+                        .ifPresent(
+                                one -> LaterBackupGuard.admit(config, one, List.of(disk.shards())));
+            }
+            return Optional.empty();
+        });
         return DiskRole.startOnLabelledDisk(
-                plan.disk(disk),
-                context,
-                disk.shards(),
-                disks.directories().size(),
-                () -> isExcluded);
+                config, context, disk.shards(), disks.directories().size(), () -> isExcluded);
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */

@@ -90,6 +90,8 @@ public final class DiskRole {
         CloseableStack parts = new CloseableStack();
         try {
             parts.add(LogGuard.admit(context, directories));
+            LaterBackupGuard.recovery(context.kafka())
+                    .ifPresent(recovery -> LaterBackupGuard.admit(config, recovery, directories));
             parts.add(start(config, context, directories, directories.size(), false, () -> false));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {

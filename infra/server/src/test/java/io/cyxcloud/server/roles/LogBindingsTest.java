@@ -31,10 +31,10 @@ class LogBindingsTest {
     @Test
     void aRestoredLogTakesOverDirectoriesForGood(@TempDir Path used) throws IOException {
         LogBindings old = new LogBindings();
-        old.apply(new LogRestored("older"));
+        old.apply(new LogRestored("older", "", List.of(), List.of()));
         old.bind("old", List.of(used));
 
-        log.apply(new LogRestored("old"));
+        log.apply(new LogRestored("old", "", List.of(), List.of()));
         assertThat(log.isDeclared()).isTrue();
         log.bind("new", List.of(used));
         assertRefuses(old, "old", List.of(used), "new");

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
@@ -116,6 +117,11 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
     /** Returns the number of checkpoint and step files that have too few intact shards. */
     public int unreadableCount() throws IOException {
         return files().unreadableCount("logs/");
+    }
+
+    /** See {@link DiskFiles#hashesReplacedBy}. */
+    public SortedSet<Integer> hashesReplacedBy(LogId log) throws IOException {
+        return files().hashesReplacedBy(log);
     }
 
     /** Returns the members of the cluster that are present and respond. Needs no key. */

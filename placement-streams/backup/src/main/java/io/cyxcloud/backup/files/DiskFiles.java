@@ -1,6 +1,7 @@
 package io.cyxcloud.backup.files;
 
 import io.cyxcloud.backup.format.BackupStore;
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.ClusterMap;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -172,6 +174,22 @@ public final class DiskFiles implements BackupStore {
             count += writes(batch).unreadable().size();
         }
         return count;
+    }
+
+    /**
+     * Returns the 18-bit hashes of the names of those files that a log replaces, and of which any
+     * shard is found. Needs no key.
+     */
+    public SortedSet<Integer> hashesReplacedBy(LogId log) throws IOException {
+        RangeListing listing = listing(FileStreamIds.ofPrefix("logs/"));
+        SortedSet<Integer> hashes = new TreeSet<>();
+        for (var batch = listing.nextBatch(); !batch.isEmpty(); batch = listing.nextBatch()) {
+            batch.stream()
+                    .map(StreamShards::stream)
+                    .filter(FileStreamIds.replacedBy(log))
+                    .forEach(stream -> hashes.add(FileStreamIds.nameHash(stream)));
+        }
+        return hashes;
     }
 
     /** Returns the members of the cluster that are present and respond. Needs no key. */

@@ -98,6 +98,11 @@ public final class FileStreamIds {
                         && directory(stream) != own;
     }
 
+    /** Returns 18 bits that all writes of a name have in common. Any set of them fits a record. */
+    static int nameHash(StreamId stream) {
+        return (int) (stream.value().getLeastSignificantBits() >>> (Long.SIZE - 18));
+    }
+
     /** Returns the range with all writes of a name. */
     static ShardRange ofName(String name) {
         UUID first = first(name);

@@ -4,6 +4,7 @@ import io.cyxcloud.backup.archive.FileArchive;
 import io.cyxcloud.backup.files.DiskBackup;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.LogBackup;
+import io.cyxcloud.backup.format.LogIdentity;
 import io.cyxcloud.backup.format.Offsets;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.codec.RulesInEffect;
@@ -16,6 +17,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.TopicPrefix;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.DiskId;
 import io.cyxcloud.events.value.Plural;
 import io.cyxcloud.events.value.RulesRange;
 import io.cyxcloud.runtime.config.CyxConfig;
@@ -25,9 +27,11 @@ import io.cyxcloud.runtime.log.BrokerLink;
 import io.cyxcloud.runtime.log.ClusterRules;
 import io.cyxcloud.runtime.log.TopicDefinition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -101,7 +105,8 @@ public final class LogRestore {
             try {
                 long recoveredMs = write(admin, plan, starts, records, counts);
                 restoreGroupOffsets(admin, plan);
-                startGeneration(admin, generation, recoveredMs, plan.backup().id());
+                startGeneration(admin, generation, recoveredMs);
+                declare(new LogId(generation, LogIdentity.topicId(admin)), plan, backups);
                 target.finish();
 
             } catch (IOException | OperatorException | LogUnavailableException | KafkaException e) {
@@ -167,18 +172,35 @@ public final class LogRestore {
         }
     }
 
-    private void startGeneration(Admin admin, long generation, long recoveredMs, LogId source)
+    private void startGeneration(Admin admin, long generation, long recoveredMs)
             throws InterruptedException {
         try (BrokerLink broker = new BrokerLink(config)) {
             var _ = broker.createTopics(); // those that are not backed up
         }
         long nowMs = System.currentTimeMillis();
-        byte[] key = RecordKeys.ofText("restore");
         var started = new IntegrityEvent.ReconcileStarted(generation, nowMs);
         var finished = LogWriter.finished(admin, generation, recoveredMs);
-        LogWriter.appendEvents(kafka, Topics.LOG_INTEGRITY, List.of(started, finished), _ -> key);
-        var restored = new BindingEvent.LogRestored(source.cluster());
-        LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, List.of(restored), _ -> key);
+        LogWriter.appendEvents(kafka, Topics.LOG_INTEGRITY, List.of(started, finished), _ -> key());
+    }
+
+    /** Records the files that were found, so that a disk can detect that an old copy was read. */
+    private void declare(LogId log, RestorePlan plan, List<BackupStore> backups)
+            throws IOException, InterruptedException {
+        List<DiskId> disks = new ArrayList<>();
+        List<Integer> hashes = new ArrayList<>();
+        for (BackupStore root : backups) {
+            if (root instanceof DiskBackup onDisks) {
+                disks.addAll(new TreeSet<>(onDisks.readableDisks()));
+                hashes.addAll(onDisks.hashesReplacedBy(log));
+            }
+        }
+        String source = plan.backup().id().cluster();
+        var restored = new BindingEvent.LogRestored(source, log.toString(), disks, hashes);
+        LogWriter.appendEvents(kafka, Topics.LOG_BINDINGS, List.of(restored), _ -> key());
+    }
+
+    private static byte[] key() {
+        return RecordKeys.ofText("restore");
     }
 
     /** Topics that are not backed up do not grow. */
