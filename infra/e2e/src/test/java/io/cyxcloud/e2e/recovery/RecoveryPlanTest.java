@@ -2,11 +2,15 @@ package io.cyxcloud.e2e.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.backup.files.AdmissionFile;
+import io.cyxcloud.backup.files.DiskFiles;
 import io.cyxcloud.backup.files.MemoryDisks;
+import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.BackupStore;
 import io.cyxcloud.backup.format.DirectoryBackupStore;
 import io.cyxcloud.backup.format.EncryptedBackupStore;
 import io.cyxcloud.backup.format.SampleExport;
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.backup.format.core.StepManifest;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordMarker;
@@ -207,6 +211,47 @@ class RecoveryPlanTest {
 
         assertThat(unconfirmed(directory, directory, "--disk-count=3"))
                 .contains("caution: the recovery point is 9 days old", "former drives");
+    }
+
+    @Test
+    void aLogFromOldCopiesIsNotPreferredToALaterBackup(@TempDir Path directory) throws Exception {
+        BackupStore files = new DirectoryBackupStore(directory.resolve("files"));
+        SampleExport original = new SampleExport(files.under(STEPS));
+        var _ = original.add(1, true, List.of(clusterMap()));
+        List<Path> copies =
+                List.of(
+                        writeDisk(directory, "disk-1", files),
+                        writeDisk(directory, "disk-2", files));
+        LogId restored = new LogId(1, "restored");
+        List<Integer> found;
+        try (OfflineDisks disks = OfflineDisks.open(copies, false, _ -> {})) {
+            KeyRing keys = FileKeyProvider.open(directory.resolve("master.key"));
+            found = List.copyOf(DiskFiles.ofDisks(disks, keys).hashesReplacedBy(restored));
+        }
+        Path third = writeDisk(directory, "disk-3", files);
+        BackupStore next = new DirectoryBackupStore(directory.resolve("next"));
+        var _ =
+                new SampleExport(next.under("logs/" + restored + "/steps/"), Instant.now())
+                        .add(1, true, List.of(clusterMap()));
+        for (Path copy : copies) {
+            new AdmissionFile(copy, restored).write(found);
+            var _ = writeDisk(directory, copy.getFileName().toString(), next);
+        }
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .as("a disk that never started in the restored log")
+                .contains("Plan: ", "of log " + restored);
+
+        var _ = original.add(2, true, List.of());
+        var _ = writeDisk(directory, "disk-3", files);
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .contains("lacks the later changes on [" + third, "--log")
+                .doesNotContain("Plan: ");
+        assertThat(unconfirmed(directory, directory, "--disk-count=3", "--log=000000-original"))
+                .contains("Plan: ", "2 steps of log 000000-original");
+
+        Files.createFile(new AdmissionFile(third, restored).path());
+        assertThat(unconfirmed(directory, directory, "--disk-count=3"))
+                .contains("Plan: ", "of log " + restored);
     }
 
     @Test

@@ -340,17 +340,19 @@ final class MachineRoles implements DiskSet.Listener, AutoCloseable {
                         .filter(retirement -> id.equals(retirement.successor()))
                         .findFirst()
                         .map(old -> "%s is replacing %s".formatted(id, old.id())));
-        CyxConfig config = plan.disk(disk);
         await(() -> {
             if (context.integrity().generation() > 0) {
                 LaterBackupGuard.recovery(context.kafka())
-                        .ifPresent(
-                                one -> LaterBackupGuard.admit(config, one, List.of(disk.shards())));
+                        .ifPresent(one -> LaterBackupGuard.admit(one, id, List.of(disk.shards())));
             }
             return Optional.empty();
         });
         return DiskRole.startOnLabelledDisk(
-                config, context, disk.shards(), disks.directories().size(), () -> isExcluded);
+                plan.disk(disk),
+                context,
+                disk.shards(),
+                disks.directories().size(),
+                () -> isExcluded);
     }
 
     /** The scheme follows the cluster map, so earlier objects would get less redundancy. */

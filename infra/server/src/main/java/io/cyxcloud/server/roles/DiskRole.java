@@ -91,7 +91,9 @@ public final class DiskRole {
         try {
             parts.add(LogGuard.admit(context, directories));
             LaterBackupGuard.recovery(context.kafka())
-                    .ifPresent(recovery -> LaterBackupGuard.admit(config, recovery, directories));
+                    .ifPresent(one ->
+                            LaterBackupGuard.admit(
+                                    one, new DiskId(config.disk().id()), directories));
             parts.add(start(config, context, directories, directories.size(), false, () -> false));
             return parts;
         } catch (IOException | InterruptedException | RuntimeException e) {

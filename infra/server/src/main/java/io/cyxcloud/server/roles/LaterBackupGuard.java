@@ -1,22 +1,21 @@
 package io.cyxcloud.server.roles;
 
-import io.cyxcloud.backup.files.DiskBackup;
-import io.cyxcloud.backup.files.OfflineDisks.Owners;
+import io.cyxcloud.backup.files.AdmissionFile;
+import io.cyxcloud.backup.files.OfflineDisks;
 import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.integrity.BindingEvent.LogRestored;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.DiskId;
-import io.cyxcloud.runtime.config.CyxConfig;
 import io.cyxcloud.runtime.error.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,7 @@ public final class LaterBackupGuard {
                 kafka,
                 Topics.LOG_BINDINGS,
                 (_, _, event) -> {
-                    if (event instanceof LogRestored restored) {
+                    if (event instanceof LogRestored restored && !restored.log().isEmpty()) {
                         found.add(restored);
                     }
                 });
@@ -45,37 +44,38 @@ public final class LaterBackupGuard {
     }
 
     /**
-     * Admits the directories of a stopped disk. One that the recovery did not read is admitted,
-     * because the operator has given up its backup.
+     * Admits the directories of a stopped disk. A disk that the recovery did not read is not
+     * checked, because the operator has given up its backup.
      *
      * @throws OperatorException if one has backup files that the recovery did not find
      */
-    public static void admit(CyxConfig config, LogRestored recovery, List<Path> directories) {
-        DiskId disk = new DiskId(config.disk().id());
-        if (recovery.disks().contains(disk)) {
-            for (Path directory : directories) {
-                admit(config, recovery, directory);
+    public static void admit(LogRestored recovery, DiskId disk, List<Path> directories) {
+        LogId log = LogId.parse(recovery.log()).orElseThrow();
+        for (Path directory : directories) {
+            AdmissionFile file = new AdmissionFile(directory, log);
+            if (file.exists() || !Files.isDirectory(directory.resolve("segments"))) {
+                continue;
+            }
+            try {
+                if (recovery.disks().contains(disk) && hasLaterBackup(file, recovery)) {
+                    throw new OperatorException(
+                            "%s has a later backup than the cluster was recovered from, so an old copy of this disk was read. Do not wipe it. Stop the cluster, and run 'cyxcloud recover' with all current disks, on servers with --damaged. To give up the later changes instead, create the file %s"
+                                    .formatted(directory, file.path()));
+                }
+                file.write(recovery.fileHashes());
+            } catch (IOException e) {
+                // The disk's own start decides about a failing directory.
+                LOG.warn("cannot admit {} to the recovered log: {}", directory, e.toString());
             }
         }
     }
 
-    private static void admit(CyxConfig config, LogRestored recovery, Path directory) {
-        LogId log = LogId.parse(recovery.log()).orElseThrow();
-        Path marker = directory.resolve("admitted-to-" + log);
-        if (Files.exists(marker) || !Files.isDirectory(directory.resolve("segments"))) {
-            return;
-        }
-        try (DiskBackup own =
-                DiskBackup.ofDisks(config, List.of(directory), Owners.RECORDED, false, LOG::warn)) {
-            if (!new HashSet<>(recovery.fileHashes()).containsAll(own.hashesReplacedBy(log))) {
-                throw new OperatorException(
-                        "%s has a later backup than the cluster was recovered from, so an old copy of this disk was read. Stop the cluster, and run 'cyxcloud recover' with its current disks. To give up the later changes instead, create the file %s"
-                                .formatted(directory, marker));
-            }
-            var _ = Files.createFile(marker);
-        } catch (IOException e) {
-            // The disk's own start decides about a failing directory.
-            LOG.warn("cannot compare {} with the recovery: {}", directory, e.toString());
+    private static boolean hasLaterBackup(AdmissionFile file, LogRestored recovery)
+            throws IOException {
+        try (OfflineDisks own = OfflineDisks.open(List.of(file.directory()), false, LOG::warn)) {
+            return !own.withLaterBackup(file.log(), Set.copyOf(recovery.fileHashes())).isEmpty();
+        } catch (OperatorException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

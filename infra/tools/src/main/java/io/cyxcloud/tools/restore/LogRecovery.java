@@ -233,6 +233,7 @@ public final class LogRecovery {
         ClusterRules.require("the backup", rules.range());
         Optional<DiskBackup> onDisks = onDisks();
         if (onDisks.isPresent()) {
+            checkHistory(onDisks.get());
             checkDisks(
                     onDisks.get().readableDisks(), Objects.requireNonNull(lastMap.get()), members);
         }
@@ -334,6 +335,19 @@ public final class LogRecovery {
         return onDisks.lacksStepsAfter(
                 plan.backup().id(),
                 plan.backup().steps().numbers().stream().reduce(covered, Math::max));
+    }
+
+    /** The newest log is not the right one if it was itself restored from old copies. */
+    private void checkHistory(DiskBackup onDisks) throws IOException {
+        LogId log = plan.backup().id();
+        List<Path> later = isLogNamed ? List.of() : onDisks.withLaterBackup(log);
+        if (!later.isEmpty()) {
+            acceptLoss(
+                    "log %s was recovered from old copies of the disks, and lacks the later changes on %s"
+                            .formatted(log, later),
+                    "List all current disks and no copy, or choose one of %s with --log"
+                            .formatted(LogBackup.logs(onDisks)));
+        }
     }
 
     /** Any one disk may hold all later steps, because the cluster may have shrunk since. */

@@ -124,6 +124,14 @@ public final class DiskBackup implements BackupStore, AutoCloseable {
         return files().hashesReplacedBy(log);
     }
 
+    /**
+     * Returns the stopped directories whose backup is later than the one from which a log was
+     * restored. There are none among running disks, which that log has admitted.
+     */
+    public List<Path> withLaterBackup(LogId log) throws IOException {
+        return files().withLaterBackup(log);
+    }
+
     /** Returns the members of the cluster that are present and respond. Needs no key. */
     public Set<DiskId> readableDisks() throws IOException {
         return files().readableDisks();

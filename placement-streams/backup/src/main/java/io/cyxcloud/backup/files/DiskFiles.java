@@ -17,6 +17,7 @@ import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -190,6 +191,10 @@ public final class DiskFiles implements BackupStore {
                     .forEach(stream -> hashes.add(FileStreamIds.nameHash(stream)));
         }
         return hashes;
+    }
+
+    List<Path> withLaterBackup(LogId log) {
+        return inventory.withLaterBackup(log);
     }
 
     /** Returns the members of the cluster that are present and respond. Needs no key. */

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.files;
 
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.ShardLocation;
@@ -52,11 +53,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -242,6 +245,37 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
         return new Directory(readings);
     }
 
+    /** Returns the hashes in the directories' {@link AdmissionFile}s. */
+    private Set<Integer> admittedHashes(LogId log) {
+        Set<Integer> hashes = new HashSet<>();
+        directories.values().forEach(one -> hashes.addAll(new AdmissionFile(one, log).read()));
+        return hashes;
+    }
+
+    /**
+     * Returns the directories that were not admitted to a restored log, and that have a file of
+     * another log which its recovery did not find.
+     *
+     * @param found the hashes of the files that it found
+     */
+    public List<Path> withLaterBackup(LogId log, Set<Integer> found) {
+        Predicate<StreamId> isReplaced = FileStreamIds.replacedBy(log);
+        Set<DiskId> later = new TreeSet<>();
+        forEach(
+                FileStreamIds.ofPrefix("logs/"),
+                (shard, location, _) -> {
+                    StreamId stream = shard.chunk().stream();
+                    if (isReplaced.test(stream)
+                            && !found.contains(FileStreamIds.nameHash(stream))) {
+                        later.add(location.disk());
+                    }
+                });
+        return later.stream()
+                .map(directories::get)
+                .filter(directory -> !new AdmissionFile(directory, log).exists())
+                .toList();
+    }
+
     /** Returns the disks as nodes whose shards can be listed. */
     ShardInventory inventory(Owners owners) {
         return new ShardInventory() {
@@ -253,6 +287,12 @@ public final class OfflineDisks implements ShardTransport, AutoCloseable {
             @Override
             public Set<DiskId> memberIds(List<DiskInfo> disks) {
                 return owners.of(disks.stream().map(DiskInfo::id).map(directories::get).toList());
+            }
+
+            @Override
+            public List<Path> withLaterBackup(LogId log) {
+                Set<Integer> found = admittedHashes(log);
+                return found.isEmpty() ? List.of() : OfflineDisks.this.withLaterBackup(log, found);
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.cyxcloud.backup.files;
 
+import io.cyxcloud.backup.format.core.LogId;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.DiskHealth;
 import io.cyxcloud.events.value.DiskId;
@@ -8,6 +9,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,11 @@ interface ShardInventory {
     CompletableFuture<ShardPage> list(DiskInfo disk, ShardRange range);
 
     ShardTransport transport();
+
+    /** See {@link DiskBackup#withLaterBackup}. */
+    default List<Path> withLaterBackup(LogId log) {
+        return List.of();
+    }
 
     /** Returns the running disks of a cluster map, except those on which no shard depends. */
     static ShardInventory of(ShardClient client, Supplier<ClusterMap> map) {
