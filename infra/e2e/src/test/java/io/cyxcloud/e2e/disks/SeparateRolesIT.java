@@ -22,6 +22,7 @@ import io.cyxcloud.testkit.cluster.SeparateRoles.Layout;
 import io.cyxcloud.testkit.cluster.TestBucketClient;
 import io.cyxcloud.testkit.cluster.TestInstallation;
 import io.cyxcloud.testkit.cluster.TestServer;
+import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -217,11 +218,18 @@ class SeparateRolesIT {
 
     private static void assertWriteProbeAwaitsObjects(SeparateRoles cluster, Path obstacle)
             throws Exception {
-        ConditionFactory await = Awaitility.await().atMost(TestServer.WAIT_MAX);
+        // The roles in this process do not look for a metadata instance outside it.
+        cluster.stop("gateway");
+        var _ = cluster.startProcess("gateway");
+        ConditionFactory await =
+                Awaitility.await()
+                        .atMost(TestServer.WAIT_MAX)
+                        .ignoreException(ConnectException.class);
         await.until(() -> probe(cluster, "cluster/read") == 200);
         assertThat(probe(cluster, "cluster")).isEqualTo(503);
         Files.delete(obstacle);
         await.until(() -> probe(cluster, "cluster") == 200);
+        cluster.stop("gateway");
     }
 
     private static int probe(SeparateRoles cluster, String name) throws Exception {
